@@ -148,6 +148,12 @@ public final class TransactionBench implements Callable<Integer> {
         if (count == 0) {
             throw new IOException(server.name() + " took no transaction; its log: " + server.log());
         }
+        long confirmed = Long.parseLong(end[5]);
+        if (confirmed < count * each) {
+            throw new IOException(
+                    "%s confirmed %,d of %,d branches; its log: %s"
+                            .formatted(server.name(), confirmed, count * each, server.log()));
+        }
         double perMillion = cpu * 1e6 / count;
         System.out.printf(
                 "%8d  %-16s %,8.0f %10.2f %10.2f %8s %20.1f%n",

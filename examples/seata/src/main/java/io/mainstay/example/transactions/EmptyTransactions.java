@@ -10,6 +10,7 @@ import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,20 +19,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Begins and commits global transactions with `--branches=N` branches each by `--threads=N`, for `--warm-up=SECONDS` and then for `--seconds=SECONDS`.
 ///
-/// Prints `begin` when it counts, and `end COUNT FAILED MEDIAN_US P99_US`.
+/// Prints `begin` when it counts, and `end COUNT FAILED MEDIAN_US P99_US CONFIRMED_BRANCHES`.
 @SpringBootConfiguration
 @EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)
+// Seata does not look at beans that a method makes.
+@Import(NothingDone.class)
 public class EmptyTransactions {
 
     private static final int TIMEOUT_MS = 60_000;
 
     public static void main(String[] args) {
         System.exit(SpringApplication.exit(SpringApplication.run(EmptyTransactions.class, args)));
-    }
-
-    @Bean
-    Nothing nothing() {
-        return new NothingDone();
     }
 
     @Bean
@@ -44,15 +42,17 @@ public class EmptyTransactions {
         return ignored -> {
             run(nothing, branches, threads, warmUp);
             System.out.println("begin");
+            long confirmedBefore = NothingDone.CONFIRMED.sum();
             Counts counts = run(nothing, branches, threads, seconds);
             Collections.sort(counts.micros);
             int size = counts.micros.size();
             System.out.printf(
-                    "end %d %d %d %d%n",
+                    "end %d %d %d %d %d%n",
                     size,
                     counts.failed,
                     size == 0 ? 0 : counts.micros.get(size / 2),
-                    size == 0 ? 0 : counts.micros.get(size * 99 / 100));
+                    size == 0 ? 0 : counts.micros.get(size * 99 / 100),
+                    NothingDone.CONFIRMED.sum() - confirmedBefore);
         };
     }
 

@@ -2,8 +2,13 @@ package io.mainstay.example.transactions;
 
 import org.apache.seata.rm.tcc.api.BusinessActionContext;
 
+import java.util.concurrent.atomic.LongAdder;
+
 /// Says yes to everything.
 public class NothingDone implements Nothing {
+
+    /// Branches that the coordinator has confirmed.
+    static final LongAdder CONFIRMED = new LongAdder();
 
     @Override
     public boolean reserve(BusinessActionContext context) {
@@ -12,6 +17,7 @@ public class NothingDone implements Nothing {
 
     @Override
     public boolean confirm(BusinessActionContext context) {
+        CONFIRMED.increment();
         return true;
     }
 
