@@ -1,6 +1,6 @@
 package io.mainstay.bench.amqp;
 
-import io.mainstay.bench.process.StartCache;
+import io.mainstay.bench.process.JvmFlags;
 
 import java.io.IOException;
 import java.net.URI;
@@ -46,8 +46,9 @@ record MainstayNode(int port, String http, Process process) implements Server {
         Files.deleteIfExists(ready);
         List<String> command =
                 new ArrayList<>(jvm(programs.java(), programs.heap(), programs.collector()));
+        command.addAll(JvmFlags.ofAll());
+        command.addAll(JvmFlags.ofNode());
         command.addAll(programs.flags());
-        command.addAll(StartCache.flags());
         command.addAll(
                 List.of("-cp", programs.serverClasspath(), "io.mainstay.server.Main", "start"));
         command.addAll(List.of("--data", folder.resolve("data").toString()));

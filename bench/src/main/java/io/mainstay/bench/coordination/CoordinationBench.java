@@ -119,10 +119,10 @@ public final class CoordinationBench implements Callable<Integer> {
     private void three(Path work) throws Exception {
         System.out.printf("%nthree servers%n");
         try (Ensemble nodes = Ensemble.ofNodes(java, serverClasspath, work)) {
-            new LeaderLoss(seconds, rounds).run(nodes);
+            new LeaderLoss(seconds, warmUp, rounds).run(nodes);
         }
         try (Ensemble zooKeepers = new ZooKeeperEnsemble(java, benchClasspath, work)) {
-            new LeaderLoss(seconds, rounds).run(zooKeepers);
+            new LeaderLoss(seconds, warmUp, rounds).run(zooKeepers);
         }
     }
 

@@ -18,18 +18,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Three servers: changes and reads at their leader, then that is killed while a stock client writes. How long it could not, and whether sessions ended.
-record LeaderLoss(int seconds, int rounds) {
+///
+/// @param warmUp seconds of each load before it is measured
+record LeaderLoss(int seconds, int warmUp, int rounds) {
 
     private static final int SESSION_MS = 10_000;
     private static final int CLIENTS = 16;
+    private static final int SERVERS_WARM_UP = 4;
     private static final int QUIET_MS = 2_000;
     private static final int PAUSE_MS = 5;
     private static final int AGAIN_MS = 20;
 
     void run(Ensemble servers) throws Exception {
-        // Compiled code is what is compared.
-        new Load("create", CLIENTS, CLIENTS, 2 * seconds).run(servers.port(leader(servers)));
-        for (String what : List.of("create", "get")) {
+        for (String what : List.of("set", "create", "get")) {
+            // Compiled code is what is compared. Three JVMs take long for the way of a change.
+            int warming = what.equals("set") ? SERVERS_WARM_UP * warmUp : warmUp;
+            new Load(what, CLIENTS, 1, warming).run(servers.port(leader(servers)));
             int leader = leader(servers);
             double before = cpuSeconds(servers);
             Load.Result result = new Load(what, CLIENTS, 1, seconds).run(servers.port(leader));

@@ -1,5 +1,7 @@
 package io.mainstay.bench.gateway;
 
+import io.mainstay.bench.process.JvmFlags;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -100,16 +102,19 @@ public final class GatewayBench implements Callable<Integer> {
     }
 
     private List<String> jvm(String classpath, String main) {
-        return new ArrayList<>(
-                List.of(
-                        java,
-                        "-Xmx512m",
-                        "-XX:+UseSerialGC",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        classpath,
-                        main));
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                java,
+                                "-Xmx512m",
+                                "-XX:+UseSerialGC",
+                                "--sun-misc-unsafe-memory-access=allow",
+                                "--enable-native-access=ALL-UNNAMED",
+                                "-cp",
+                                classpath,
+                                main));
+        command.addAll(1, JvmFlags.ofAll());
+        return command;
     }
 
     private void measure(Path folder, int service, int count) throws Exception {
@@ -147,6 +152,7 @@ public final class GatewayBench implements Callable<Integer> {
     private Proxy node(Path folder, Path routes) throws IOException, InterruptedException {
         int port = Proxy.freePort();
         List<String> command = jvm(serverClasspath, "io.mainstay.server.Main");
+        command.addAll(1, JvmFlags.ofNode());
         command.addAll(List.of("start", "--data", folder.resolve("data").toString()));
         for (String head :
                 List.of(

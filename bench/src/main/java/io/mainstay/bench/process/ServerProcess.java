@@ -42,7 +42,7 @@ public record ServerProcess(String name, Process process, int port, List<String>
             throws IOException, InterruptedException {
         int port = freePort();
         List<String> command = jvm(java, classpath);
-        command.addAll(1, StartCache.flags());
+        command.addAll(1, JvmFlags.ofNode());
         command.addAll(
                 List.of(
                         "io.mainstay.server.Main",
@@ -62,16 +62,19 @@ public record ServerProcess(String name, Process process, int port, List<String>
 
     /// The beginning of a command that every server of a comparison has.
     public static List<String> jvm(String java, String classpath) {
-        return new ArrayList<>(
-                List.of(
-                        java,
-                        "-Xms1g",
-                        "-Xmx1g",
-                        "-XX:+UseSerialGC",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        classpath));
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                java,
+                                "-Xms1g",
+                                "-Xmx1g",
+                                "-XX:+UseSerialGC",
+                                "--sun-misc-unsafe-memory-access=allow",
+                                "--enable-native-access=ALL-UNNAMED",
+                                "-cp",
+                                classpath));
+        command.addAll(1, JvmFlags.ofAll());
+        return command;
     }
 
     public static int freePort() throws IOException {

@@ -1,7 +1,7 @@
 package io.mainstay.bench.registry;
 
 import io.mainstay.bench.changes.ZooKeeperServer;
-import io.mainstay.bench.process.StartCache;
+import io.mainstay.bench.process.JvmFlags;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,7 +55,7 @@ record Target(String name, boolean registry, Process process, int port, int stre
             throws IOException, InterruptedException {
         Path ready = data.resolve("ready.json");
         List<String> command = new ArrayList<>(jvm(java, classpath));
-        command.addAll(1, StartCache.flags());
+        command.addAll(1, JvmFlags.ofNode());
         command.addAll(List.of("io.mainstay.server.Main", "start", "--data", data.toString()));
         for (String head :
                 List.of(
@@ -180,16 +180,20 @@ record Target(String name, boolean registry, Process process, int port, int stre
 
     /// Flags that all servers of a run share. All of the heap is touched at once: what grows later lies beside it.
     private static List<String> jvm(String java, String classpath) {
-        return List.of(
-                java,
-                "-Xms768m",
-                "-Xmx768m",
-                "-XX:+AlwaysPreTouch",
-                "-XX:+UseSerialGC",
-                "--sun-misc-unsafe-memory-access=allow",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                classpath);
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                java,
+                                "-Xms768m",
+                                "-Xmx768m",
+                                "-XX:+AlwaysPreTouch",
+                                "-XX:+UseSerialGC",
+                                "--sun-misc-unsafe-memory-access=allow",
+                                "--enable-native-access=ALL-UNNAMED",
+                                "-cp",
+                                classpath));
+        command.addAll(1, JvmFlags.ofAll());
+        return command;
     }
 
     private static Process launch(List<String> command, Path log) throws IOException {
