@@ -47,7 +47,10 @@ public final class TreeEdit {
     /// @param owner see [Znode#owner]
     public Znode create(String path, byte @Nullable [] data, AccessList access, long owner) {
         Znode node = Znode.created(ZnodePath.name(path), data, access, owner, zxid, timeMs);
-        attach(path, node, present(ZnodePath.parent(path)).withCreated(node, zxid));
+        String above = ZnodePath.parent(path);
+        Znode parent = present(above);
+        replace(above, parent, parent.withCreated(node, zxid));
+        count(path, node);
         changes.add(new TreeChange(TreeChange.Kind.CREATED, path, node, zxid));
         return node;
     }
@@ -60,12 +63,13 @@ public final class TreeEdit {
             root = node.with(root.children());
             return;
         }
-        Znode parent = present(ZnodePath.parent(path));
-        attach(path, node, parent.with(parent.children().with(node)));
+        String above = ZnodePath.parent(path);
+        Znode parent = present(above);
+        replace(above, parent, parent.with(parent.children().with(node)));
+        count(path, node);
     }
 
-    private void attach(String path, Znode node, Znode parent) {
-        replace(ZnodePath.parent(path), parent);
+    private void count(String path, Znode node) {
         count++;
         dataBytes += node.dataLength();
         digest += Digest.of(path, node);
@@ -74,8 +78,9 @@ public final class TreeEdit {
     public void delete(String path) {
         Znode node = present(path);
         Check.that(node.children().isEmpty(), "%s has children", path);
-        String parent = ZnodePath.parent(path);
-        replace(parent, present(parent).withDeleted(node.name(), zxid));
+        String above = ZnodePath.parent(path);
+        Znode parent = present(above);
+        replace(above, parent, parent.withDeleted(node.name(), zxid));
         count--;
         dataBytes -= node.dataLength();
         digest -= Digest.of(path, node);
@@ -86,14 +91,15 @@ public final class TreeEdit {
         Znode before = present(path);
         Znode node = before.withData(data, version, zxid, timeMs);
         dataBytes += node.dataLength() - before.dataLength();
-        replace(path, node);
+        replace(path, before, node);
         changes.add(new TreeChange(TreeChange.Kind.DATA, path, node, zxid));
         return node;
     }
 
     public Znode setAccess(String path, AccessList access, int version) {
-        Znode node = present(path).withAccess(access, version);
-        replace(path, node);
+        Znode before = present(path);
+        Znode node = before.withAccess(access, version);
+        replace(path, before, node);
         return node;
     }
 
@@ -102,11 +108,11 @@ public final class TreeEdit {
         Znode before = present(path);
         Znode node = before.withNote(data);
         dataBytes += node.dataLength() - before.dataLength();
-        replace(path, node);
+        replace(path, before, node);
     }
 
-    private void replace(String path, Znode node) {
-        digest += Digest.of(path, node) - Digest.of(path, present(path));
+    private void replace(String path, Znode before, Znode node) {
+        digest += Digest.of(path, node) - Digest.of(path, before);
         root = path.length() == 1 ? node : replaced(root, path, 1, node);
     }
 
