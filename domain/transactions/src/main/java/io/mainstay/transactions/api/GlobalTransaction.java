@@ -51,7 +51,12 @@ public record GlobalTransaction(
     }
 
     public Optional<Branch> branch(String id) {
-        return branches.stream().filter(branch -> branch.id().equals(id)).findFirst();
+        for (Branch branch : branches) {
+            if (branch.id().equals(id)) {
+                return Optional.of(branch);
+            }
+        }
+        return Optional.empty();
     }
 
     /// What it takes in memory, about.

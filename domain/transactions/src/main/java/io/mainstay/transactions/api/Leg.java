@@ -44,8 +44,10 @@ public record Leg(
         }
     }
 
+    private static final Leg NOWHERE = new Leg("", State.WAITING, 0, 0, 0, 0, "");
+
     public static Leg to(String target) {
-        return new Leg(target, State.WAITING, 0, 0, 0, 0, "");
+        return target.isEmpty() ? NOWHERE : new Leg(target, State.WAITING, 0, 0, 0, 0, "");
     }
 
     public boolean isDone() {

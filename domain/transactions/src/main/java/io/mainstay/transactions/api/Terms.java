@@ -24,11 +24,18 @@ public record Terms(
         long delayMs,
         SortedMap<String, String> headers) {
 
+    /// Of most transactions, which are kept by the ten thousand.
+    private static final SortedMap<String, String> NO_HEADERS =
+            Collections.unmodifiableSortedMap(new TreeMap<>());
+
     public static final Terms USUAL =
             new Terms(35_000, 3_000, 10_000, 300_000, 86_400_000, 0, 0, new TreeMap<>());
 
     public Terms {
-        headers = Collections.unmodifiableSortedMap(new TreeMap<>(headers));
+        headers =
+                headers.isEmpty()
+                        ? NO_HEADERS
+                        : Collections.unmodifiableSortedMap(new TreeMap<>(headers));
     }
 
     /// For a saga, which ends by itself.

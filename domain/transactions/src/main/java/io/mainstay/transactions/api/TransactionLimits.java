@@ -44,9 +44,11 @@ public final class TransactionLimits {
         }
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
-            if (Character.isISOControl(c)
-                    || Character.isWhitespace(c)
-                    || Character.isSurrogate(c)) {
+            boolean isPlain = c > ' ' && c <= '~';
+            if (!isPlain
+                    && (Character.isISOControl(c)
+                            || Character.isWhitespace(c)
+                            || Character.isSurrogate(c))) {
                 return false;
             }
         }

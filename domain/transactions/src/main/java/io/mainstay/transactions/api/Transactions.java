@@ -33,6 +33,9 @@ public interface Transactions {
     /// Takes care of addresses that begin with `scheme://`.
     void serve(String scheme, BranchCaller caller);
 
+    /// As [#prepare], for a gid that [#newGid] has just given: nobody has to look whether it is there already.
+    void prepareNew(Draft draft, Consumer<TransactionOutcome> done);
+
     /// Notes a transaction whose owner has not decided yet.
     void prepare(Draft draft, Consumer<TransactionOutcome> done);
 

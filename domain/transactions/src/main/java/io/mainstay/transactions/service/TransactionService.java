@@ -153,13 +153,27 @@ public final class TransactionService implements Transactions, AutoCloseable {
 
     @Override
     public void prepare(Draft draft, Consumer<TransactionOutcome> done) {
-        resolve(draft, whole -> begin(whole, new Prepare(whole), false, done), done);
+        resolve(
+                draft,
+                whole -> begin(groupOf(whole.gid()), whole, new Prepare(whole), false, done),
+                done);
+    }
+
+    @Override
+    public void prepareNew(Draft draft, Consumer<TransactionOutcome> done) {
+        resolve(
+                draft,
+                whole -> begin(usualGroup(whole.gid()), whole, new Prepare(whole), false, done),
+                done);
     }
 
     @Override
     public void submit(Draft draft, Consumer<TransactionOutcome> done) {
         boolean ending = draft.mode().isRegistered();
-        resolve(draft, whole -> begin(whole, new Submit(whole), ending, done), done);
+        resolve(
+                draft,
+                whole -> begin(groupOf(whole.gid()), whole, new Submit(whole), ending, done),
+                done);
     }
 
     /// A message that is there already has its subscribers, whatever became of the topic since.
@@ -182,6 +196,7 @@ public final class TransactionService implements Transactions, AutoCloseable {
     }
 
     private void begin(
+            TransactionGroup group,
             Draft draft,
             TransactionCommand command,
             boolean ending,
@@ -196,7 +211,7 @@ public final class TransactionService implements Transactions, AutoCloseable {
                             "Transactions of %,d bytes are under way; at most %,d are taken."
                                     .formatted(counts.openBytes(), config.openBytes())));
         } else {
-            propose(draft.gid(), command, ending, done);
+            propose(group, command, ending, done);
         }
     }
 
@@ -258,10 +273,18 @@ public final class TransactionService implements Transactions, AutoCloseable {
             TransactionCommand command,
             boolean ending,
             Consumer<TransactionOutcome> done) {
-        if (!TransactionLimits.isGid(gid)) {
+        if (TransactionLimits.isGid(gid)) {
+            propose(groupOf(gid), command, ending, done);
+        } else {
             done.accept(new Refused(Reason.INVALID, Drafts.GID_RULE));
-            return;
         }
+    }
+
+    private static void propose(
+            TransactionGroup group,
+            TransactionCommand command,
+            boolean ending,
+            Consumer<TransactionOutcome> done) {
         ByteBuffer bytes = TransactionCommandCodec.encode(command);
         if (bytes.remaining() > TransactionLimits.BYTES) {
             done.accept(
@@ -271,12 +294,16 @@ public final class TransactionService implements Transactions, AutoCloseable {
                                     .formatted(bytes.remaining(), TransactionLimits.BYTES)));
             return;
         }
-        groupOf(gid).submit(TransactionCommandCodec.level(command), bytes, ending, done);
+        group.submit(TransactionCommandCodec.level(command), bytes, ending, done);
+    }
+
+    private TransactionGroup usualGroup(String gid) {
+        return of(slots.get().groupOf("", gid));
     }
 
     /// A transaction stays where it is when slots move.
     private TransactionGroup groupOf(String gid) {
-        TransactionGroup usual = of(slots.get().groupOf("", gid));
+        TransactionGroup usual = usualGroup(gid);
         if (usual.view().find(gid) != null) {
             return usual;
         }
@@ -289,13 +316,12 @@ public final class TransactionService implements Transactions, AutoCloseable {
     }
 
     private @Nullable GlobalTransaction lookUp(String gid) {
-        for (TransactionGroup group : groups.values()) {
-            GlobalTransaction found = group.view().find(gid);
-            if (found != null) {
-                return found;
-            }
+        TransactionGroup usual = groups.get(slots.get().groupOf("", gid));
+        GlobalTransaction found = usual == null ? null : usual.view().find(gid);
+        for (var others = groups.values().iterator(); found == null && others.hasNext(); ) {
+            found = others.next().view().find(gid);
         }
-        return null;
+        return found;
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.mainstay.transactions.api.GlobalTransaction.Act;
 import io.mainstay.transactions.api.Leg;
 import io.mainstay.transactions.api.Mode;
 import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.Terms;
 import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Conflict;
@@ -39,10 +40,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
@@ -60,16 +62,19 @@ public final class TransactionMachine
     private final TransactionView view;
 
     /// All, in the order of creation.
-    private final TreeMap<Long, GlobalTransaction> byNumber = new TreeMap<>();
+    private final Map<Long, GlobalTransaction> byNumber = new LinkedHashMap<>();
 
-    private final Map<String, Long> numbers = new HashMap<>();
+    private final Map<String, GlobalTransaction> byGid = new HashMap<>();
 
     /// By [GlobalTransaction#dueMs].
     private Timers due = new Timers(BlockStore.NONE);
 
     /// What has ended, by when it did.
-    private final TreeSet<Timer> ended = new TreeSet<>();
+    private final Queue<Timer> ended = new PriorityQueue<>();
 
+    private final Repeated<Terms> terms = new Repeated<>();
+    private final Repeated<String> notes = new Repeated<>();
+    private final Repeated<String> users = new Repeated<>();
     private long lastNumber;
     private volatile int kept;
     private volatile long firstEndMs = Long.MAX_VALUE;
@@ -106,8 +111,7 @@ public final class TransactionMachine
     }
 
     private @Nullable GlobalTransaction find(String gid) {
-        Long number = numbers.get(gid);
-        return number == null ? null : byNumber.get(number);
+        return byGid.get(gid);
     }
 
     private static Applied<TransactionOutcome> conflict(GlobalTransaction found, String wanted) {
@@ -130,16 +134,16 @@ public final class TransactionMachine
                 : conflict(found, "prepared again");
     }
 
-    private static GlobalTransaction born(Draft draft, long number, long nowMs) {
+    private GlobalTransaction born(Draft draft, long number, long nowMs) {
         return new GlobalTransaction(
                 draft.gid(),
                 number,
                 draft.mode(),
                 Status.PREPARED,
-                draft.terms(),
+                terms.shared(draft.terms()),
                 Leg.to(draft.check()),
-                draft.note(),
-                draft.user(),
+                notes.shared(draft.note()),
+                users.shared(draft.user()),
                 draft.branches(),
                 "",
                 List.of(),
@@ -277,11 +281,11 @@ public final class TransactionMachine
     }
 
     private Applied<TransactionOutcome> forget(int keep, long beforeMs) {
-        while (!ended.isEmpty() && (ended.size() > keep || ended.first().dueMs() < beforeMs)) {
-            Timer first = ended.removeFirst();
+        while (!ended.isEmpty() && (ended.size() > keep || ended.element().dueMs() < beforeMs)) {
+            Timer first = ended.remove();
             GlobalTransaction gone =
                     Check.present(byNumber.remove(first.key()), "an end without a transaction");
-            numbers.remove(gone.gid());
+            byGid.remove(gone.gid());
             view.forget(gone);
         }
         return Applied.of(new NotFound());
@@ -291,9 +295,8 @@ public final class TransactionMachine
     private Applied<TransactionOutcome> done(Turn turn) {
         GlobalTransaction changed = turn.settle().result();
         GlobalTransaction old = byNumber.put(changed.number(), changed);
-        if (old == null) {
-            numbers.put(changed.gid(), changed.number());
-        } else if (old.dueMs() != Long.MAX_VALUE) {
+        byGid.put(changed.gid(), changed);
+        if (old != null && old.dueMs() != Long.MAX_VALUE) {
             due.take(old.dueMs(), old.number());
         }
         plan(changed);
@@ -334,7 +337,7 @@ public final class TransactionMachine
     @Override
     public void publish(long appliedOffset) {
         kept = ended.size();
-        firstEndMs = ended.isEmpty() ? Long.MAX_VALUE : ended.first().dueMs();
+        firstEndMs = ended.isEmpty() ? Long.MAX_VALUE : ended.element().dueMs();
         view.publish();
     }
 
@@ -356,7 +359,7 @@ public final class TransactionMachine
     @Override
     public void restore(int version, ByteBuffer section) {
         byNumber.clear();
-        numbers.clear();
+        byGid.clear();
         ended.clear();
         due = new Timers(BlockStore.NONE);
         Collection<GlobalTransaction> kept = new ArrayList<>();
@@ -364,7 +367,7 @@ public final class TransactionMachine
         view.clear();
         for (GlobalTransaction each : kept) {
             byNumber.put(each.number(), each);
-            numbers.put(each.gid(), each.number());
+            byGid.put(each.gid(), each);
             plan(each);
             view.put(each);
         }

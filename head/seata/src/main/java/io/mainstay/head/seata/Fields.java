@@ -1,8 +1,8 @@
 package io.mainstay.head.seata;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /// Fields of bodies: numbers, and texts behind their length in two or four bytes.
 final class Fields {
@@ -34,7 +34,8 @@ final class Fields {
 
     /// Writes a body.
     static final class Out {
-        private final ByteArrayOutputStream out = new ByteArrayOutputStream(128);
+        private byte[] out = new byte[64];
+        private int length;
 
         /// @param kind of the message
         Out(int kind) {
@@ -42,34 +43,43 @@ final class Fields {
         }
 
         Out number(long value, int bytes) {
+            room(bytes);
             for (int shift = 8 * (bytes - 1); shift >= 0; shift -= 8) {
-                out.write((int) (value >>> shift));
+                out[length++] = (byte) (value >>> shift);
             }
             return this;
         }
 
         Out text(String text) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            int length = Math.min(bytes.length, Short.MAX_VALUE);
-            number(length, Short.BYTES);
-            out.write(bytes, 0, length);
-            return this;
+            int count = Math.min(bytes.length, Short.MAX_VALUE);
+            return number(count, Short.BYTES).bytes(bytes, count);
         }
 
         Out longText(String text) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            number(bytes.length, Integer.BYTES);
-            out.writeBytes(bytes);
-            return this;
+            return number(bytes.length, Integer.BYTES).bytes(bytes);
         }
 
         Out bytes(byte[] bytes) {
-            out.writeBytes(bytes);
+            return bytes(bytes, bytes.length);
+        }
+
+        private Out bytes(byte[] bytes, int count) {
+            room(count);
+            System.arraycopy(bytes, 0, out, length, count);
+            length += count;
             return this;
         }
 
+        private void room(int bytes) {
+            if (length + bytes > out.length) {
+                out = Arrays.copyOf(out, 2 * (length + bytes));
+            }
+        }
+
         byte[] done() {
-            return out.toByteArray();
+            return Arrays.copyOf(out, length);
         }
     }
 }

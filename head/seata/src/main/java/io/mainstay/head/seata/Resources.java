@@ -28,6 +28,9 @@ final class Resources {
     /// One of those that have it; of the given application if that has one.
     Optional<SeataConnection> find(String resource, String application) {
         List<SeataConnection> all = List.copyOf(byName.getOrDefault(resource, List.of()));
+        if (all.size() == 1) {
+            return Optional.of(all.getFirst());
+        }
         List<SeataConnection> same =
                 all.stream().filter(each -> each.application().equals(application)).toList();
         List<SeataConnection> best = same.isEmpty() ? all : same;

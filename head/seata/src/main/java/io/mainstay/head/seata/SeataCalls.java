@@ -138,7 +138,7 @@ final class SeataCalls {
 
     private void begin(Asked.Begin begin, String application, Consumer<byte[]> done) {
         String xid = transactions.newGid(ids::xid);
-        transactions.prepare(
+        transactions.prepareNew(
                 draft(xid, Math.max(1, begin.timeoutMs()), begin.name(), application),
                 outcome ->
                         done.accept(
@@ -168,8 +168,7 @@ final class SeataCalls {
     /// Nothing can undo it any more, so its rows are free. Local transactions are committed already where the client undoes by its own log (AT): what is left is to
     /// clean up, and nobody waits for that.
     private void committed(GlobalTransaction now, Consumer<byte[]> done) {
-        free(now);
-        if (branches(now).stream().allMatch(target -> target.type() == BranchType.AT)) {
+        if (free(now) == now.branches().size()) {
             done.accept(Answers.ended(Kind.COMMIT, Answers.committed()));
         } else {
             end(Kind.COMMIT, now.gid(), done);
@@ -190,19 +189,21 @@ final class SeataCalls {
                 });
     }
 
-    private static List<Target> branches(GlobalTransaction of) {
-        return of.branches().stream()
-                .map(branch -> Target.of(branch.forward().target()))
-                .distinct()
-                .toList();
-    }
-
-    private void free(GlobalTransaction owner) {
-        branches(owner).stream()
-                .filter(target -> target.type() == BranchType.AT)
-                .map(Target::resource)
-                .distinct()
-                .forEach(database -> locks.release(database, owner.gid(), List.of()));
+    /// Frees its rows; returns how many of its branches are of the mode that takes some.
+    private int free(GlobalTransaction owner) {
+        List<String> databases = new ArrayList<>();
+        int locking = 0;
+        for (Branch branch : owner.branches()) {
+            Target target = Target.of(branch.forward().target());
+            if (target.type() == BranchType.AT) {
+                locking++;
+                if (!databases.contains(target.resource())) {
+                    databases.add(target.resource());
+                    locks.release(target.resource(), owner.gid(), List.of());
+                }
+            }
+        }
+        return locking;
     }
 
     private void rollBack(String xid, Consumer<byte[]> done) {

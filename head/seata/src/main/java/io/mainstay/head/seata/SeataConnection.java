@@ -25,6 +25,8 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
 
     private static final int MAX_FRAME_BYTES = 8 << 20;
 
+    private static final int USUAL_TURN_BYTES = 4 << 10;
+
     /// The length of a frame begins at its fourth byte, and counts the seven bytes up to its end.
     private static final int LENGTH_AT = 3;
 
@@ -40,8 +42,8 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     private String application = "";
     private boolean known;
 
-    /// What was written leaves with the end of this turn.
-    private boolean leaving;
+    /// Frames that leave with the end of this turn.
+    private @Nullable ByteBuf leaving;
 
     private volatile @Nullable ChannelHandlerContext context;
 
@@ -224,7 +226,12 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
 
     private void run(Runnable task) {
         ChannelHandlerContext now = context;
-        if (now != null && !now.executor().isShuttingDown()) {
+        if (now == null || now.executor().isShuttingDown()) {
+            return;
+        }
+        if (now.executor().inEventLoop()) {
+            task.run();
+        } else {
             now.executor().execute(task);
         }
     }
@@ -232,21 +239,22 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     private void write(Frame frame) {
         ChannelHandlerContext now = context;
         if (now != null) {
-            ByteBuf out = now.alloc().buffer(Frame.HEAD_BYTES + frame.body().length);
-            frame.write(out);
-            now.write(out);
-            if (!leaving) {
-                leaving = true;
+            ByteBuf out = leaving;
+            if (out == null) {
                 now.executor().execute(this::flush);
+                out = now.alloc().buffer(USUAL_TURN_BYTES);
+                leaving = out;
             }
+            frame.write(out);
         }
     }
 
     private void flush() {
-        leaving = false;
+        ByteBuf out = leaving;
+        leaving = null;
         ChannelHandlerContext now = context;
-        if (now != null) {
-            now.flush();
+        if (now != null && out != null) {
+            now.writeAndFlush(out);
         }
     }
 

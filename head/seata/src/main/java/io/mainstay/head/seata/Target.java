@@ -16,14 +16,19 @@ record Target(BranchType type, String application, String resource) {
 
     /// @throws IllegalArgumentException if it is none
     static Target of(String text) {
-        String[] parts =
-                text.startsWith(PREFIX)
-                        ? text.substring(PREFIX.length()).split("/")
-                        : new String[0];
-        if (parts.length != 3) {
+        int first = text.indexOf('/', PREFIX.length());
+        int second = text.indexOf('/', first + 1);
+        if (!text.startsWith(PREFIX)
+                || first < 0
+                || second < 0
+                || second == text.length() - 1
+                || text.indexOf('/', second + 1) >= 0) {
             throw new IllegalArgumentException(text + " is no branch of Seata");
         }
-        return new Target(BranchType.valueOf(parts[0]), decoded(parts[1]), decoded(parts[2]));
+        return new Target(
+                BranchType.valueOf(text.substring(PREFIX.length(), first)),
+                decoded(text.substring(first + 1, second)),
+                decoded(text.substring(second + 1)));
     }
 
     private static String decoded(String text) {
