@@ -18,4 +18,10 @@ public interface Bodies {
     ///
     /// @throws IOException if they cannot be read, or are not what was written; the message says where
     ByteBuffer read(long address, int bytes) throws IOException;
+
+    /// Copies the bytes from `address` on into what remains of `target`, without reading what lies around them, and so without the journal's checksum: for bytes that have one
+    /// of their own. May block, as [#read].
+    ///
+    /// @return false if they cannot be had this way: `target` holds anything then, and [#read] has them or says why not
+    boolean copyUnchecked(long address, ByteBuffer target);
 }

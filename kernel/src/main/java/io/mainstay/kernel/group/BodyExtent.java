@@ -2,6 +2,7 @@ package io.mainstay.kernel.group;
 
 import io.mainstay.kernel.journal.Journal;
 
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -13,6 +14,11 @@ import java.util.Arrays;
 
 /// The entries of one batch in the sequence of all entries.
 final class BodyExtent implements BodyPiece {
+
+    /// What the engine writes around an entry: length, attributes, time, offset, no key, length again, and behind it that there are no headers.
+    private static final int LEAST_AROUND_ENTRY_BYTES = 7;
+
+    private static final int BEHIND_ENTRY_BYTES = 1;
 
     private final long start;
     private final long end;
@@ -107,6 +113,25 @@ final class BodyExtent implements BodyPiece {
         return here == null
                 ? Batch.of(start, MemoryRecords.readableRecords(BodyPiece.read(this, journal)))
                 : here;
+    }
+
+    /// See [Bodies#copyUnchecked]. Where entries lie in a batch of several is known only to who reads all of it.
+    boolean copyUnchecked(Journal journal, long address, ByteBuffer target) {
+        ByteBuffer near = cached(address, target.remaining());
+        if (near != null) {
+            target.put(near);
+            return true;
+        }
+        int around = batchBytes - (int) (end - start);
+        if (around >= DefaultRecordBatch.RECORD_BATCH_OVERHEAD + 2 * LEAST_AROUND_ENTRY_BYTES) {
+            return false;
+        }
+        int from = around - BEHIND_ENTRY_BYTES + (int) (address - start);
+        try {
+            return journal.readPart(recordEnd, batchBytes, from, target);
+        } catch (IOException toldByCheckedRead) {
+            return false;
+        }
     }
 
     /// The bytes of a batch, and where its entries are.

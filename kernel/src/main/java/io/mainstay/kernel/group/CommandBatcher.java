@@ -12,19 +12,30 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The way of a domain's commands into one raft group, and of the machine's replies back: one proposal under way, and what arrives meanwhile is the next. So a
-/// single change goes at once, and a storm goes in batches. Order is kept. Thread-safe.
+/// The way of a domain's commands into one raft group, and of the machine's replies back: one proposal under way, and what arrives until the next [GroupCommit] behind it
+/// is the next. So a single change goes at once, and a storm goes in batches. Order is kept. Thread-safe.
 ///
 /// @param <R> what the machine replies
 public final class CommandBatcher<R> {
     private static final Logger LOG = LoggerFactory.getLogger(CommandBatcher.class);
+
+    /// Of a proposal whose memory is used again.
+    private static final int LARGE_BYTES = 4 << 10;
+
+    /// For the proposal that is under way and the one that is open.
+    private static final int MOST_ROOMS = 2;
 
     /// Commands that go to the log together, and who waits for each.
     private static final class Batch<R> {
         private final Way way;
         private final List<Consumer<R>> done = new ArrayList<>();
         private final Proposal proposal;
-        private long bytes;
+        private int bytes;
+
+        /// How much of it the group commit knows of.
+        private int toldCommands;
+
+        private int toldBytes;
 
         Batch(Way way, Function<Batch<R>, Proposal> proposal) {
             this.way = way;
@@ -65,9 +76,14 @@ public final class CommandBatcher<R> {
     /// Bytes of the last one that left: the next ones are likely to be as large. Guarded by `waiting`.
     private int usualBytes;
 
+    /// Memory of large proposals that were applied, for the next ones. Guarded by `waiting`.
+    private final ArrayDeque<ByteBuffer> rooms = new ArrayDeque<>(MOST_ROOMS);
+
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicInteger turns = new AtomicInteger();
-    private volatile boolean underWay;
+
+    /// Guarded by `waiting`.
+    private boolean underWay;
 
     /// @param maxPendingBytes of commands that wait or are under way; more are refused
     public CommandBatcher(
@@ -135,10 +151,14 @@ public final class CommandBatcher<R> {
     }
 
     private Proposal proposal(Batch<R> batch, int firstBytes) {
-        return new Proposal(
-                Durability.QUORUM_FSYNC,
-                outcome -> completed(batch, outcome),
-                Math.max(usualBytes, Proposal.COMMAND_HEADER_BYTES + firstBytes));
+        Proposal.Completion completion = outcome -> completed(batch, outcome);
+        ByteBuffer room = rooms.poll();
+        return room == null
+                ? new Proposal(
+                        Durability.QUORUM_FSYNC,
+                        completion,
+                        Math.max(usualBytes, Proposal.COMMAND_HEADER_BYTES + firstBytes))
+                : new Proposal(Durability.QUORUM_FSYNC, completion, room);
     }
 
     private void turn() {
@@ -147,23 +167,42 @@ public final class CommandBatcher<R> {
         }
         int merged = 1;
         do {
-            if (!underWay) {
-                proposeNext();
-            }
+            offerNext();
             merged = turns.addAndGet(-merged);
         } while (merged != 0);
+    }
+
+    /// Tells the group commit what is ready. One thread at a time.
+    private void offerNext() {
+        boolean joins;
+        int commands;
+        int bytes;
+        synchronized (waiting) {
+            Batch<R> next = waiting.peek();
+            if (underWay || next == null) {
+                return;
+            }
+            joins = next.toldCommands == 0;
+            commands = next.done.size() - next.toldCommands;
+            next.toldCommands += commands;
+            // One that takes nothing more has nothing to wait for.
+            bytes = waiting.size() > 1 ? Proposal.MAX_BYTES : next.bytes - next.toldBytes;
+            next.toldBytes = next.bytes;
+        }
+        if (joins) {
+            group.commit().join(commands, bytes, this::proposeNext);
+        } else {
+            group.commit().grew(commands, bytes);
+        }
     }
 
     private void proposeNext() {
         Batch<R> next;
         synchronized (waiting) {
-            next = waiting.poll();
-            if (next == null) {
-                return;
-            }
+            next = waiting.remove();
             usualBytes = next.proposal.bytes();
+            underWay = true;
         }
-        underWay = true;
         switch (next.way) {
             case SUBMITTED -> group.submit(next.proposal, false);
             case FREEING -> group.submit(next.proposal, true);
@@ -177,7 +216,15 @@ public final class CommandBatcher<R> {
         for (int i = 0; i < batch.done.size(); i++) {
             answer(batch.done.get(i), outcomeOf(outcome, i));
         }
-        underWay = false;
+        synchronized (waiting) {
+            underWay = false;
+            // After any other outcome the log may still want its bytes.
+            if (outcome instanceof Outcome.Applied
+                    && batch.bytes >= LARGE_BYTES
+                    && rooms.size() < MOST_ROOMS) {
+                rooms.add(batch.proposal.room());
+            }
+        }
         turn();
     }
 

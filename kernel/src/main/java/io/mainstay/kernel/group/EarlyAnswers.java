@@ -41,12 +41,12 @@ final class EarlyAnswers {
 
     private void answer(Queue<Appended> waiting, Predicate<BatchRef> reached) {
         for (Appended first = waiting.peek(); first != null; first = waiting.peek()) {
-            if (group.isPending(first.offset, first.term)) {
+            if (group.pending.has(first.offset, first.term)) {
                 BatchRef batch = group.log.batchWith(first.offset);
                 if (batch == null || batch.epoch != first.term || !reached.test(batch)) {
                     return;
                 }
-                group.accept(first.offset);
+                group.pending.accept(first.offset);
             }
             waiting.remove();
         }

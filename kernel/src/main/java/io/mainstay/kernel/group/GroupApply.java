@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.LocalGroup.Pending;
+import io.mainstay.kernel.group.PendingProposals.Pending;
 import io.mainstay.kernel.group.StateMachine.Frozen;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Threads;
@@ -58,6 +58,7 @@ final class GroupApply {
     private int lastEpoch;
     private long bytesSinceSnapshot;
     private long stateBytes;
+    private long bodyBytesAtSnapshot;
     private long snapshotNanos;
 
     /// The offset of the snapshot that was taken last and is not known to be the group's yet, or -1.
@@ -270,7 +271,7 @@ final class GroupApply {
         return batch == null
                         || batch.lastOffset >= log.committedEnd()
                         || batch.recordEnd > group.rules.shownBelow(group.journal)
-                                && !group.isOfMemory(batch)
+                                && !group.pending.isOfMemory(batch)
                 ? null
                 : batch;
     }
@@ -298,7 +299,7 @@ final class GroupApply {
                 if (ref.epoch == group.leaderTerm) {
                     effects.addAll(wanted);
                 }
-                Pending pending = group.pending.remove(record.offset());
+                Pending pending = group.pending.take(record.offset());
                 if (pending != null) {
                     answers.add(
                             new Answer(
@@ -376,6 +377,7 @@ final class GroupApply {
         boolean small = stateBytes + bytesSinceSnapshot < config.snapshotLogBytes() / SMALL;
         Frozen state = small ? null : machines.frozen();
         bytesSinceSnapshot = 0;
+        bodyBytesAtSnapshot = machines.bodyBytes();
         if (state != null) {
             late = taken;
             taken.begin(threads, group.name, snapshots, state, wake);
@@ -434,11 +436,12 @@ final class GroupApply {
         }
     }
 
-    /// A quiet group's few entries hold segments that a busy neighbour fills.
+    /// A quiet group's few entries hold segments that a busy neighbour fills: more of them than its bodies would hold anyway.
     private boolean holdsTheJournal() {
         long end = group.journal.end();
         long snapshot = log.positionBehind(group.snapshotOffset - 1);
-        return end - Math.max(snapshot, log.oldestPosition(end)) > config.snapshotLogBytes();
+        return end - Math.max(snapshot, log.oldestPosition(end))
+                > Math.max(config.snapshotLogBytes(), bodyBytesAtSnapshot);
     }
 
     /// The journal position from which on this group's bodies need it; `otherwise` if they do not, or the group is out of service.
@@ -577,7 +580,7 @@ final class GroupApply {
 
         void tell(LocalGroup group, Outcome told) {
             if (pending != null) {
-                group.answered(pending, told);
+                group.pending.end(pending, told);
             } else if (submission != null) {
                 submission.answered(told);
             }

@@ -19,6 +19,7 @@ record GroupAssembly(
         Voters founders,
         BodyCache bodyCache,
         Outbox outbox,
+        GroupCommit commit,
         Wake driver,
         Wake apply,
         AtomicBoolean asksOthers) {
@@ -42,6 +43,7 @@ record GroupAssembly(
                 wiring.rules(),
                 outbox,
                 platform.random().nextLong(),
+                commit,
                 driver,
                 apply);
     }

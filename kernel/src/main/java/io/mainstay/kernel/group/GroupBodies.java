@@ -502,6 +502,20 @@ final class GroupBodies implements Bodies {
         };
     }
 
+    @Override
+    public boolean copyUnchecked(long address, ByteBuffer target) {
+        return pieceOf(spanOf(address), address) instanceof BodyExtent batch
+                && batch.copyUnchecked(journal, address, target);
+    }
+
+    private static @Nullable BodyPiece pieceOf(@Nullable BodySpan span, long address) {
+        return switch (span) {
+            case BodyPiece one -> one;
+            case PackedPieces run -> run.pieceOf(address);
+            case null -> null;
+        };
+    }
+
     /// Who is asked for what is damaged here; not before the raft group has a link.
     void others(OtherCopies copies) {
         others = copies;
@@ -542,12 +556,7 @@ final class GroupBodies implements Bodies {
         }
         while (true) {
             BodySpan span = spanOf(address);
-            BodyPiece piece =
-                    switch (span) {
-                        case BodyPiece one -> one;
-                        case PackedPieces run -> run.pieceOf(address);
-                        case null -> null;
-                    };
+            BodyPiece piece = pieceOf(span, address);
             if (piece == null) {
                 String what = "raft group " + group + " has no bytes at address " + address;
                 Map.Entry<Long, Long> damaged = damagedBlocks.floorEntry(address);

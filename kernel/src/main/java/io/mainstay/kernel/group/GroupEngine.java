@@ -1,6 +1,5 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.LocalGroup.Pending;
 import io.mainstay.kernel.group.Outcome.Reason;
 
 import org.apache.kafka.raft.BatchReader;
@@ -182,6 +181,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
 
     /// A frame of this group came from `node`; one that cannot be read is dropped like one that was lost.
     void received(int node, Frame frame) {
+        group.stirred = true;
         if (!group.fenced()) {
             peers.received(node, frame);
         }
@@ -203,7 +203,9 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
+    /// Who changes something there is followed by a turn.
     Membership membership() {
+        group.stirred = true;
         return peers.membership();
     }
 
@@ -276,7 +278,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
         long offset = last - taken.size() + 1;
         for (Proposal proposal : taken) {
-            group.pending.put(offset, new Pending(proposal, term, false));
+            group.pending.add(offset, proposal, term);
             early.add(proposal.durability(), offset, term);
             offset++;
         }
@@ -456,7 +458,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         if (led >= 0 && !(leads && change.epoch() == led)) {
             // Also when a later term of our own follows at once.
             group.leaderTerm = -1;
-            group.leadershipLost();
+            group.pending.endAll("leadership of raft group " + group.name + " was lost");
             group.whenApplied(-1, () -> group.announceLost(led), why -> {});
         }
         if (leads && change.epoch() != led) {

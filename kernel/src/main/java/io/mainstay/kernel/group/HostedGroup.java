@@ -1,13 +1,24 @@
 package io.mainstay.kernel.group;
 
+import java.util.concurrent.TimeUnit;
+
 /// A raft group with a member on this node: what everybody may ask, and its two halves, which a rebuild replaces.
 final class HostedGroup {
+
+    private static final long LONGEST_WAIT_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    /// What nobody tells a group, such as how the journal grows, it sees with the first turn after so long.
+    private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final LocalGroup group;
     private final GroupRebuild rebuild;
     private volatile GroupEngine engine;
     private volatile GroupApply applier;
     private boolean served;
+
+    // Of the driver.
+    private long dueAt;
+    private long restsUntil;
 
     HostedGroup(LocalGroup group, GroupEngine engine, GroupApply applier, Rebuilding rebuilding) {
         this.group = group;
@@ -40,6 +51,25 @@ final class HostedGroup {
 
     GroupApply applier() {
         return applier;
+    }
+
+    /// Whether the driver may pass it over: most groups have nothing to do in most turns, and to ask each of their parts costs as much as the work of the others.
+    boolean rests(long now) {
+        return !group.stirred && now - restsUntil < 0;
+    }
+
+    /// When it wants its next turn, if nothing happens.
+    long dueAt() {
+        return dueAt;
+    }
+
+    /// The turn of the driver's half.
+    void turn(long now) {
+        group.stirred = false;
+        long wait = Math.min(Math.min(engine.turn(), rebuild.turn()), LONGEST_WAIT_NANOS);
+        dueAt = group.clock.nanoTime() + wait;
+        boolean looksAgain = group.fenced() || engine.wantsSync();
+        restsUntil = looksAgain ? now : now + Math.min(wait, LONGEST_REST_NANOS);
     }
 
     /// Apply thread: true once, when the group is [served][LocalGroup#serves] for the first time.

@@ -39,12 +39,13 @@ final class LocalGroup implements RaftGroup {
     final Queue<ReadIndex.Read> readers = new ConcurrentLinkedQueue<>();
     final Queue<Runnable> driverTasks = new ConcurrentLinkedQueue<>();
     final Submissions submissions;
-    final ConcurrentHashMap<Long, Pending> pending = new ConcurrentHashMap<>();
+    final PendingProposals pending = new PendingProposals(this);
     final List<LeadershipListener> listeners = new CopyOnWriteArrayList<>();
     final AtomicLong bytesUnderWay = new AtomicLong();
     final long snapshotLogBytes;
     private final long maxBytesUnderWay;
     final HoldRules rules;
+    private final GroupCommit commit;
     private final Wake driver;
     private final Wake apply;
 
@@ -61,6 +62,9 @@ final class LocalGroup implements RaftGroup {
     volatile int leaderTerm = -1;
 
     volatile boolean hearsLeader;
+
+    /// Something happened since the last turn of the driver's half, see [HostedGroup#rests].
+    volatile boolean stirred = true;
 
     /// The term whose leadership the listeners know of, -1 if none: everything of earlier terms is applied. Written by the apply thread.
     volatile int announcedTerm = -1;
@@ -112,6 +116,11 @@ final class LocalGroup implements RaftGroup {
                 public ByteBuffer read(long address, int bytes) throws IOException {
                     return bodies.read(address, bytes);
                 }
+
+                @Override
+                public boolean copyUnchecked(long address, ByteBuffer target) {
+                    return bodies.copyUnchecked(address, target);
+                }
             };
 
     private final ApplyTasks applyTasks = new ApplyTasks(this::guarded);
@@ -128,6 +137,7 @@ final class LocalGroup implements RaftGroup {
             HoldRules rules,
             Outbox outbox,
             long incarnation,
+            GroupCommit commit,
             Wake driver,
             Wake apply) {
         this.info = info;
@@ -142,6 +152,7 @@ final class LocalGroup implements RaftGroup {
         this.clock = clock;
         this.time = time;
         this.rules = rules;
+        this.commit = commit;
         this.driver = driver;
         this.apply = apply;
         this.submissions = new Submissions(this, outbox, maxBytesUnderWay, incarnation);
@@ -205,12 +216,17 @@ final class LocalGroup implements RaftGroup {
         if (closed) {
             submissions.endAll("the node is stopping", true);
         }
-        driver.wake();
+        wakeDriver();
     }
 
     @Override
     public void proposeInTurns(Executor endOfTurn) {
         driver.invite(endOfTurn);
+    }
+
+    @Override
+    public GroupCommit commit() {
+        return commit;
     }
 
     /// Takes what was not [refused][#refusal].
@@ -222,7 +238,7 @@ final class LocalGroup implements RaftGroup {
             // any more.
             refuseProposals("the node is stopping");
         }
-        driver.wake();
+        wakeDriver();
     }
 
     /// Why this member has nothing to do with a proposal, whoever leads; null if it has.
@@ -290,7 +306,7 @@ final class LocalGroup implements RaftGroup {
         if (closed) {
             refuseReaders(new Outcome.Refused(Reason.UNAVAILABLE, "the node is stopping"));
         }
-        driver.wake();
+        wakeDriver();
     }
 
     /// Apply thread: the group has a leader, and this member shows what that leader had committed when it was heard first, if anybody looks at it.
@@ -341,7 +357,7 @@ final class LocalGroup implements RaftGroup {
         }
         apply.wake();
         if (fenced()) {
-            driver.wake();
+            wakeDriver();
         }
     }
 
@@ -354,7 +370,7 @@ final class LocalGroup implements RaftGroup {
     void endApplying() {
         announceLost(announcedTerm);
         failApplyTasks("raft group " + name + " is fenced");
-        driver.wake();
+        wakeDriver();
     }
 
     void failApplyTasks(String why) {
@@ -485,7 +501,7 @@ final class LocalGroup implements RaftGroup {
             submissions.endAll("raft group " + name + " is fenced", true);
         }
         apply.wake();
-        driver.wake();
+        wakeDriver();
     }
 
     boolean fenced() {
@@ -574,7 +590,7 @@ final class LocalGroup implements RaftGroup {
     /// Answers everything that is under way: what was appended may have happened, what was not did not.
     void abandon(String why) {
         refuseProposals(why);
-        answerPending(why);
+        pending.endAll(why);
     }
 
     private void refuseProposals(String why) {
@@ -595,90 +611,27 @@ final class LocalGroup implements RaftGroup {
         guarded("a completion", () -> proposal.completion().completed(outcome));
     }
 
+    /// The driver's half has something to do. Any thread.
     void wakeDriver() {
+        stirred = true;
         driver.wake();
     }
 
     /// Runs a task with the next turn of the driver's half. Any thread.
     void onDriver(Runnable task) {
         driverTasks.add(task);
-        driver.wake();
+        wakeDriver();
     }
 
     /// Bodies need less of the journal than before. Any thread.
     void bodiesLetGo() {
         bodiesLetGo.set(true);
-        driver.wake();
-    }
-
-    /// The last word on what was appended. Who was answered early hears nothing more; only its bytes are not under way any more.
-    void answered(Pending pending, Outcome outcome) {
-        if (pending.answered) {
-            bytesUnderWay.addAndGet(-pending.proposal.bytes());
-        } else {
-            answered(pending.proposal, outcome);
-        }
-    }
-
-    boolean isPending(long offset, int term) {
-        Pending waiting = pending.get(offset);
-        return waiting != null && waiting.term == term;
-    }
-
-    /// Whether all entries of the batch may be applied before they are synced. What an earlier term or an earlier process left may not.
-    boolean isOfMemory(BatchRef batch) {
-        if (batch.lastOffset >= memoryEnd) {
-            return false;
-        }
-        for (long offset = batch.baseOffset; offset <= batch.lastOffset; offset++) {
-            Pending waiting = pending.get(offset);
-            if (waiting == null
-                    || waiting.term != batch.epoch
-                    || waiting.proposal.durability().appliedWhenSynced()) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /// Answers what is durable to the level that it asked for. Its bytes count as under way until it is applied: who asks for little is
-    /// slowed down all the same.
-    void accept(long offset) {
-        Pending waiting = pending.get(offset);
-        if (waiting != null
-                && !waiting.answered
-                && pending.replace(offset, waiting, waiting.asAnswered())) {
-            Outcome accepted = new Outcome.Accepted(offset);
-            guarded("a completion", () -> waiting.proposal.completion().completed(accepted));
-        }
-    }
-
-    /// Whatever was appended may still be committed, by a later leader too: nobody here will know.
-    void leadershipLost() {
-        answerPending("leadership of raft group " + name + " was lost");
-    }
-
-    private void answerPending(String why) {
-        for (Long offset : List.copyOf(pending.keySet())) {
-            Pending lost = pending.remove(offset);
-            if (lost != null) {
-                answered(lost, new Outcome.Unknown(why));
-            }
-        }
+        wakeDriver();
     }
 
     /// Who waits for an entry of the log.
     interface Waiting {
         void answered(Outcome outcome);
-    }
-
-    /// @param term the term in which it was appended: another term's entry at its offset means that it is lost
-    /// @param answered its proposer was told that it is accepted
-    record Pending(Proposal proposal, int term, boolean answered) {
-
-        Pending asAnswered() {
-            return new Pending(proposal, term, true);
-        }
     }
 
     /// Why a group is out of service.

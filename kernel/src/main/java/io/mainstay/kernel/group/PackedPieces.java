@@ -13,7 +13,12 @@ import java.util.function.Consumer;
 final class PackedPieces implements BodySpan {
 
     /// A run is given up as a whole: it must not hold much of the journal.
-    private static final int MOST_BYTES = 64 << 10;
+    private static final int USUAL_BYTES = 64 << 10;
+
+    /// Of large batches, as topics have them by the million, it has so many all the same, up to [#MOST_BYTES].
+    private static final int LEAST_PIECES = 16;
+
+    private static final int MOST_BYTES = 1 << 20;
 
     private final long start;
     private final long end;
@@ -156,7 +161,8 @@ final class PackedPieces implements BodySpan {
 
         /// What comes next belongs into another run.
         boolean isFull() {
-            return count >= mostPieces || bytes >= MOST_BYTES;
+            return count >= mostPieces
+                    || bytes >= (count < LEAST_PIECES ? MOST_BYTES : USUAL_BYTES);
         }
 
         boolean isEmpty() {

@@ -46,9 +46,6 @@ final class PeerChannel implements NetworkChannel {
     /// How often a leader is asked for nothing of its snapshot.
     private static final long NOTHING_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /// For how long a follower that has the whole log of a group with queues may not know that the last of it is committed.
-    private static final int UNTOLD_MS = 20;
-
     static final ListenerName LISTENER = new ListenerName("PEER");
 
     private final LocalGroup group;
@@ -65,6 +62,7 @@ final class PeerChannel implements NetworkChannel {
 
     private final Intake intake;
     private final EngineTime time;
+    private final CommitNews news;
 
     /// Answers that the engine gets later.
     private final Queue<Later> later = new ArrayDeque<>();
@@ -92,6 +90,7 @@ final class PeerChannel implements NetworkChannel {
         this.incarnation = incarnation;
         this.intake = intake;
         this.time = time;
+        this.news = new CommitNews(group.info.kind());
     }
 
     void attach(KafkaRaftClient<ByteBuffer> engine) {
@@ -170,17 +169,17 @@ final class PeerChannel implements NetworkChannel {
         return future;
     }
 
-    /// A leader tells at once what is committed to whoever does not know it, which is a second question and answer for each batch. Queues are served by their leader: unless
-    /// somebody here waits for a command, that may come with the next batch.
     private void waitForMore(FetchRequestData fetch) {
-        if (group.info.kind() != GroupKind.QUEUES || group.submissions.waits()) {
-            return;
-        }
         var partition = fetch.topics().get(0).partitions().get(0);
-        if (partition.highWatermark() >= 0 && partition.highWatermark() < partition.fetchOffset()) {
+        boolean mayWait =
+                partition.highWatermark() >= 0
+                        && partition.highWatermark() < partition.fetchOffset()
+                        && !group.submissions.waits();
+        int untoldMs = news.untoldMs(partition.fetchOffset(), mayWait, group.clock.nanoTime());
+        if (untoldMs > 0) {
             // The engine's word for who is not to be told.
             partition.setHighWatermark(Long.MAX_VALUE);
-            fetch.setMaxWaitMs(Math.min(fetch.maxWaitMs(), UNTOLD_MS));
+            fetch.setMaxWaitMs(Math.min(fetch.maxWaitMs(), untoldMs));
         }
     }
 

@@ -76,6 +76,11 @@ public final class Proposal {
         commands = room.clear().put(commands.flip());
     }
 
+    /// Its memory, for another proposal once this one is applied.
+    ByteBuffer room() {
+        return commands.duplicate();
+    }
+
     /// True if a command of `bytes` still fits.
     public boolean fits(int bytes) {
         return bytes() + COMMAND_HEADER_BYTES + bytes <= MAX_BYTES;

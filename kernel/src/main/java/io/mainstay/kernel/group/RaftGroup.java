@@ -44,6 +44,11 @@ public interface RaftGroup {
     /// @param endOfTurn runs a task on the calling thread, after its present turn
     default void proposeInTurns(Executor endOfTurn) {}
 
+    /// The group commit of this node, for those who gather commands before they propose them.
+    default GroupCommit commit() {
+        return GroupCommit.AT_ONCE;
+    }
+
     /// A linearizable read without a log entry, at any member: calls `ready` on the apply thread when this member's views show everything
     /// that was acknowledged before this call, on whichever node, or `failed` if that cannot be known (no leader for two seconds).
     void awaitReadable(Runnable ready, java.util.function.Consumer<Outcome> failed);

@@ -44,6 +44,9 @@ public final class RaftGroups implements AutoCloseable {
     /// A member that did not ask for the log for so long is away, or takes a snapshot.
     private static final long FOLLOWS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /// See [#delayCommits].
+    public static final Duration USUAL_COMMIT_DELAY = Duration.ofMillis(1);
+
     private final Platform platform;
     private final Journal journal;
     final Turns turns;
@@ -173,6 +176,7 @@ public final class RaftGroups implements AutoCloseable {
                         wiring.founders(identity),
                         wiring.bodyCache(),
                         turns.outbox(),
+                        turns.commits,
                         turns.driver,
                         turns.apply,
                         new AtomicBoolean());
@@ -297,7 +301,7 @@ public final class RaftGroups implements AutoCloseable {
 
         @Override
         public void received(int node, ByteBuffer frame) {
-            onDriver(
+            turns.forOneGroup(
                     () -> {
                         try {
                             Frame read = Frame.decode(frame);
@@ -324,6 +328,13 @@ public final class RaftGroups implements AutoCloseable {
 
     void onDriver(Runnable task) {
         turns.onDriver(task);
+    }
+
+    /// Says how long a command may wait for others while many clients write, so that they share a sync.
+    ///
+    /// @param most zero: none waits
+    public void delayCommits(Duration most) {
+        turns.commits.delay(most);
     }
 
     /// Starts the threads.
@@ -580,6 +591,7 @@ public final class RaftGroups implements AutoCloseable {
         if (started) {
             turns.stop();
         }
+        turns.commits.close();
         hosted.forEach(member -> member.rebuild().close());
         hosted.forEach(member -> member.applier().close());
         hosted.forEach(member -> member.group().close());

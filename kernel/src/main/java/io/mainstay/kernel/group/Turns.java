@@ -8,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -40,6 +41,9 @@ final class Turns {
     /// each turn.
     private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
+    /// The same while commands wait for others.
+    private static final long EXACT_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
     private final Platform platform;
     private final Journal journal;
     private final GroupWiring wiring;
@@ -48,8 +52,13 @@ final class Turns {
     final Wake driver = new Wake();
     final Wake sync = new Wake();
     final Wake apply = new Wake();
+    final CommitPace commits;
     private final Wake spares = new Wake();
     private final Queue<Runnable> driverTasks = new ConcurrentLinkedQueue<>();
+
+    /// The groups that did not rest in the driver's present turn.
+    private final List<HostedGroup> turned = new ArrayList<>();
+
     private final Outbox outbox;
     private final SyncPace pace;
     private final Relocator relocator;
@@ -68,6 +77,9 @@ final class Turns {
     /// When the last turn of the driver wants the next one. Of whoever has the turn.
     private long nextTurnAt;
 
+    /// Whether commands waited for others after that turn. Likewise.
+    private boolean gathers;
+
     /// @param hosted groups with a member here; more may come
     /// @param served runs when one of them is served for the first time
     Turns(
@@ -85,6 +97,7 @@ final class Turns {
         this.outbox = new Outbox(wiring.link(), journal);
         // Not where other nodes wait for the driver.
         driver.welcomeGuests(wiring::alone, this::driveAsGuest);
+        this.commits = new CommitPace(platform.clock(), driver::wake);
         this.pace = new SyncPace(journal, platform.clock());
         this.relocator = new Relocator(config, platform, journal, driver);
         this.files = new KeptFiles(journal, driver, apply);
@@ -102,7 +115,17 @@ final class Turns {
         return files;
     }
 
+    /// Runs a task with the next turn of the driver, in which all groups have theirs.
     void onDriver(Runnable task) {
+        forOneGroup(
+                () -> {
+                    task.run();
+                    stirAll();
+                });
+    }
+
+    /// As [#onDriver], for a task that [stirs][LocalGroup#stirred] the group that it concerns.
+    void forOneGroup(Runnable task) {
         driverTasks.add(task);
         driver.wake();
     }
@@ -133,6 +156,7 @@ final class Turns {
             String name = Thread.currentThread().getName();
             LOG.error("thread {} ended: no group works any more; restart the node", name, e);
             hosted.forEach(member -> member.group().fenceForGood("thread " + name, e));
+            commits.close();
         } finally {
             wake.end();
         }
@@ -149,7 +173,7 @@ final class Turns {
         try {
             if (driveOn() <= 0) {
                 driver.wake();
-            } else if (nextTurnAt - driverDueAt < -LATE_NANOS) {
+            } else if (nextTurnAt - driverDueAt < (gathers ? -EXACT_NANOS : -LATE_NANOS)) {
                 driver.wakeThread();
             }
         } catch (RuntimeException | Error e) {
@@ -161,7 +185,7 @@ final class Turns {
     /// The driver's turn: what it wrote it syncs and applies as well, as long as that is little and quickly done. To wake two threads for a few
     /// messages costs more than they do.
     ///
-    /// Not where other nodes wait for this driver's answers.
+    /// Where other nodes wait for its answers it only syncs, for which most of them wait anyway: a command may take seconds to apply.
     long driveOn() {
         long wait = drive();
         // Before the sync, which takes its time: both kinds of turns must mean the same moment.
@@ -170,7 +194,7 @@ final class Turns {
         if (!few || !sync.here(this::syncJournal)) {
             sync.pass();
         }
-        if (!few || !apply.here(this::applyFew)) {
+        if (!few || !wiring.alone() || !apply.here(this::applyFew)) {
             apply.pass();
         }
         return wait;
@@ -178,22 +202,34 @@ final class Turns {
 
     long drive() {
         long syncedBefore = journal.synced();
+        if (commits.commit()) {
+            // Those who proposed have asked for a turn: this is it.
+            driver.taken();
+        }
         for (Runnable task = driverTasks.poll(); task != null; task = driverTasks.poll()) {
             task.run();
         }
         long wait = IDLE_NANOS;
+        long now = platform.clock().nanoTime();
+        turned.clear();
         for (HostedGroup member : hosted) {
-            wait = Math.min(wait, member.engine().turn());
-            wait = Math.min(wait, member.rebuild().turn());
+            if (!member.rests(now)) {
+                member.turn(now);
+                turned.add(member);
+            }
+            wait = Math.min(wait, member.dueAt() - now);
         }
         relocator.drive();
         try {
             journal.flush();
-            hosted.forEach(member -> member.engine().flushed());
+            turned.forEach(member -> member.engine().flushed());
         } catch (JournalFailedException e) {
             hosted.forEach(member -> member.group().fenceForGood("the journal", e));
         }
         boolean unreachable = outbox.release();
+        if (unreachable) {
+            stirAll();
+        }
         driverWaitsForSync =
                 outbox.isHolding() || relocator.waitsForSync() || any(GroupEngine::waitsForSync);
         long untilSync = pace.turn(driverWaitsForSync || any(GroupEngine::wantsSync));
@@ -202,6 +238,9 @@ final class Turns {
         } else {
             wait = Math.min(wait, untilSync);
         }
+        long untilCommit = commits.untilDue();
+        gathers = untilCommit != Long.MAX_VALUE;
+        wait = Math.clamp(untilCommit, 0, Math.max(0, wait));
         if (driverWaitsForSync && journal.synced() > syncedBefore) {
             // That sync may have looked before it was said that somebody waits for it.
             return 0;
@@ -210,8 +249,13 @@ final class Turns {
         return unreachable ? 0 : wait;
     }
 
+    private void stirAll() {
+        hosted.forEach(member -> member.group().stirred = true);
+    }
+
+    /// Of the groups that had this turn: none rests that waits for a sync.
     private boolean any(Predicate<GroupEngine> holds) {
-        for (HostedGroup member : hosted) {
+        for (HostedGroup member : turned) {
             if (holds.test(member.engine())) {
                 return true;
             }
@@ -221,7 +265,7 @@ final class Turns {
 
     /// The sync thread applies a little itself, too.
     private long syncOn() {
-        boolean little = isLittle();
+        boolean little = isLittle() && wiring.alone();
         long wait = syncJournal();
         if (!little || !apply.here(this::applyFew)) {
             apply.pass();
@@ -230,7 +274,7 @@ final class Turns {
     }
 
     private boolean isLittle() {
-        return wiring.alone() && journal.end() - journal.synced() <= FEW_BYTES;
+        return journal.end() - journal.synced() <= FEW_BYTES;
     }
 
     long syncJournal() {

@@ -53,6 +53,14 @@ public interface Journal extends AutoCloseable {
     /// @throws DamagedJournalException if the bytes are not what was written: never serves them
     void read(long recordEnd, ByteBuffer target) throws IOException;
 
+    /// Reads a part of a record's payload and checks nothing: for bytes that have a checksum of their own. Any thread.
+    ///
+    /// @param payloadBytes of the whole record, which ends at `recordEnd`
+    /// @param from the first byte of the payload that is wanted; `target` says how many
+    /// @return false if the record is gone: `target` holds anything then
+    boolean readPart(long recordEnd, int payloadBytes, int from, ByteBuffer target)
+            throws IOException;
+
     /// Says that `group` needs nothing before `position` any more; segments that no group needs are recycled.
     void release(int group, long position);
 

@@ -486,6 +486,19 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
+    public boolean readPart(long recordEnd, int payloadBytes, int from, ByteBuffer target)
+            throws IOException {
+        long start = recordEnd - RecordFormat.recordBytes(payloadBytes);
+        Segment segment = segments.get(start / segmentBytes);
+        if (segment == null) {
+            return false;
+        }
+        segment.file().read(target, start % segmentBytes + RecordFormat.HEADER_BYTES + from);
+        // Its file may have begun another life meanwhile.
+        return !target.hasRemaining() && segments.containsKey(segment.sequence());
+    }
+
+    @Override
     public void release(int released, long position) {
         if (failed) {
             return;

@@ -61,6 +61,9 @@ public final class FaultMix {
     /// The longest ordinary sync.
     double syncMs = 2;
 
+    /// Drivers of several nodes sync by themselves at every second turn, as a lone one always does. Such a sync takes no time, so a fault finds less that is not synced.
+    boolean driversSync;
+
     /// Mean time between two resignations of a leader.
     int resignMs = 4_000;
 

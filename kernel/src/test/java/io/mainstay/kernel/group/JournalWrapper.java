@@ -54,6 +54,12 @@ class JournalWrapper implements Journal {
     }
 
     @Override
+    public boolean readPart(long recordEnd, int payloadBytes, int from, ByteBuffer target)
+            throws IOException {
+        return journal.readPart(recordEnd, payloadBytes, from, target);
+    }
+
+    @Override
     public void release(int group, long position) {
         journal.release(group, position);
     }

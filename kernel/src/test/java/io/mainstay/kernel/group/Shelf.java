@@ -126,6 +126,19 @@ final class Shelf implements StateMachine<Shelf.Command, Long> {
         return unreadable;
     }
 
+    /// How many bodies can be copied by themselves; they are what was put there.
+    int copied(Bodies bodies) {
+        int copied = 0;
+        for (Item item : items.values()) {
+            ByteBuffer copy = ByteBuffer.allocate(item.bytes);
+            if (bodies.copyUnchecked(item.address, copy)) {
+                SimChecker.require(crc(copy.flip()) == item.crc, "wrong bytes at %d", item.address);
+                copied++;
+            }
+        }
+        return copied;
+    }
+
     boolean has(long number) {
         return items.containsKey(number);
     }
@@ -141,6 +154,13 @@ final class Shelf implements StateMachine<Shelf.Command, Long> {
                         SimChecker.require(
                                 crc(body) == item.crc,
                                 "%s: the body of %d is not what was put there",
+                                where,
+                                number);
+                        ByteBuffer copy = ByteBuffer.allocate(item.bytes);
+                        SimChecker.require(
+                                !bodies.copyUnchecked(item.address, copy)
+                                        || copy.flip().equals(body),
+                                "%s: the copy of body %d is something else",
                                 where,
                                 number);
                     } catch (IOException e) {

@@ -106,7 +106,8 @@ final class SimClients {
         checker.counts.proposals += commands;
         if (submitted) {
             checker.counts.submitted += commands;
-            member.group(group).submit(proposal, false);
+            RaftGroup its = member.group(group);
+            its.commit().join(commands, proposal.bytes(), () -> its.submit(proposal, false));
         } else {
             member.group(group).propose(proposal);
         }

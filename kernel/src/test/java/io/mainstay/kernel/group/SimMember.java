@@ -335,7 +335,7 @@ final class SimMember {
 
     private void drive() {
         long wait =
-                simulation.nodes == 1 && random.nextBoolean()
+                (simulation.nodes == 1 || simulation.mix.driversSync) && random.nextBoolean()
                         ? groups.turns.driveOn()
                         : groups.turns.drive();
         simulation.network.flush();

@@ -20,9 +20,20 @@ class SimulationTest {
     void threeVotersLoseNothing() {
         Simulations.run(
                 "kernel SimulationTest#threeVotersLoseNothing",
-                100,
+                50,
                 3,
                 FaultMix::plain,
+                LedgerWorkload::new,
+                Plant.NONE);
+    }
+
+    @Test
+    void votersWhoseDriversSyncLoseNothing() {
+        Simulations.run(
+                "kernel SimulationTest#votersWhoseDriversSyncLoseNothing",
+                10,
+                3,
+                () -> FaultMix.aimed(mix -> mix.driversSync = true),
                 LedgerWorkload::new,
                 Plant.NONE);
     }
@@ -33,7 +44,7 @@ class SimulationTest {
         SimChecker.Counts total =
                 Simulations.run(
                         "kernel SimulationTest#aClusterThatGrowsLosesNothing",
-                        40,
+                        20,
                         4,
                         () ->
                                 FaultMix.aimed(
@@ -72,7 +83,7 @@ class SimulationTest {
         SimChecker.Counts total =
                 Simulations.run(
                         "kernel SimulationTest#whatIsSubmittedAnywhereHappensOnce",
-                        40,
+                        20,
                         3,
                         () ->
                                 FaultMix.aimed(

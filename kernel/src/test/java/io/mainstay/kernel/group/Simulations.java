@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 public final class Simulations {
 
     /// As many times more seeds in a long run.
-    private static final int LONG = Boolean.getBoolean("mainstay.long") ? 5 : 1;
+    private static final int LONG = Boolean.getBoolean("mainstay.long") ? 10 : 1;
 
     private Simulations() {}
 

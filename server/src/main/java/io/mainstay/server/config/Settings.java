@@ -6,6 +6,7 @@ import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.web.WebServerConfig;
+import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.server.house.House;
 
 import org.jspecify.annotations.Nullable;
@@ -201,6 +202,14 @@ public final class Settings {
                         1,
                         64,
                         "Number of raft groups that hold queues; fixed at the first start, and later starts go on with it."));
+        to.add(
+                Setting.number(
+                        "journal.commit-delay-us",
+                        Long.toString(RaftGroups.USUAL_COMMIT_DELAY.toNanos() / 1_000),
+                        "µs",
+                        0,
+                        10_000,
+                        "While several clients write at the same time a change may wait so long for theirs, to share a sync with them; one or two clients never wait. 0: nobody does, which takes more processor time."));
     }
 
     private static void heads(House house, List<Setting> to) {

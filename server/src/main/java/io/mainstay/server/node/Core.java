@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -182,6 +183,8 @@ record Core(
         opened.set(groups);
         parts.add(groups);
         cluster.begin(groups);
+        groups.delayCommits(
+                Duration.of(config.values().number("journal.commit-delay-us"), ChronoUnit.MICROS));
         groups.start();
         Readiness readiness = new Readiness(groups, cluster);
         watch.step(readiness::waitsFor);
