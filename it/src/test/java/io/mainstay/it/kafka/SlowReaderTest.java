@@ -2,6 +2,8 @@ package io.mainstay.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mainstay.testkit.NodeProcess;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -9,6 +11,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,14 +84,59 @@ class SlowReaderTest {
         }
     }
 
+    /// Records from the disk wait in memory that is used again, while other clients take theirs or go without.
+    @Test
+    void aSlowReaderGetsItsOwnRecordsWhateverOthersReadMeanwhile() throws Exception {
+        try (NodeProcess node = NodeProcess.start(folder);
+                KafkaProducer<String, String> producer = KafkaClientsTest.producer(node)) {
+            for (int i = 0; i < 1_200; i++) {
+                producer.send(new ProducerRecord<>(TOPIC, 0, "", valueAt(i)));
+            }
+            producer.flush();
+            try (RawKafkaClient slow = new RawKafkaClient(node, 4_096);
+                    RawKafkaClient quick = new RawKafkaClient(node)) {
+                slow.send(fetch(0), VERSION);
+                slow.send(fetch(50), VERSION);
+                for (int offset = 100; offset < 400; offset += 10) {
+                    try (RawKafkaClient goes = new RawKafkaClient(node, 4_096)) {
+                        goes.send(fetch(offset + 5), VERSION);
+                    }
+                    quick.send(fetch(offset), VERSION);
+                    assertRecordsFrom(offset, quick);
+                }
+                assertRecordsFrom(0, slow);
+                assertRecordsFrom(50, slow);
+            }
+        }
+    }
+
+    private static String valueAt(long offset) {
+        return "%09d ".formatted(offset).repeat(10_000);
+    }
+
+    private static void assertRecordsFrom(long first, RawKafkaClient reader) throws IOException {
+        long offset = first;
+        for (RecordBatch batch : FetchResponse.recordsOrFail(answer(reader)).batches()) {
+            batch.ensureValid();
+            for (Record record : batch) {
+                assertThat(record.offset()).isEqualTo(offset);
+                assertThat(record.value()).isEqualTo(UTF_8.encode(valueAt(offset++)));
+            }
+        }
+        assertThat(offset).isGreaterThan(first);
+    }
+
     private static int bytesOf(RawKafkaClient reader) throws IOException {
-        return FetchResponse.recordsSize(
-                reader.answer(FetchResponse.class)
-                        .data()
-                        .responses()
-                        .getFirst()
-                        .partitions()
-                        .getFirst());
+        return FetchResponse.recordsSize(answer(reader));
+    }
+
+    private static PartitionData answer(RawKafkaClient reader) throws IOException {
+        return reader.answer(FetchResponse.class)
+                .data()
+                .responses()
+                .getFirst()
+                .partitions()
+                .getFirst();
     }
 
     private static FetchRequestData fetch(long offset) {

@@ -83,7 +83,20 @@ public interface Logs {
 
     /// @param committedOnly nothing from where a transaction is open on
     /// @param maxBytes the first batch is given whatever its size
-    record Read(TopicView topic, int partition, long offset, int maxBytes, boolean committedOnly) {}
+    /// @param room for what is read from the disk
+    record Read(
+            TopicView topic,
+            int partition,
+            long offset,
+            int maxBytes,
+            boolean committedOnly,
+            RecordRoom room) {
+
+        public Read(
+                TopicView topic, int partition, long offset, int maxBytes, boolean committedOnly) {
+            this(topic, partition, offset, maxBytes, committedOnly, RecordRoom.NONE);
+        }
+    }
 
     /// @param epoch -1: there is none
     record EpochEnd(int epoch, long endOffset) {}

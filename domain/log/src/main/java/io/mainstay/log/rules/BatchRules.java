@@ -68,6 +68,17 @@ public final class BatchRules {
                 : null;
     }
 
+    /// Whether a batch that was stored is what it was, but for its offset and leader epoch, which no checksum covers.
+    ///
+    /// @param batch from its position to its limit, at least [BatchHeader#BYTES]
+    public static boolean isIntact(ByteBuffer batch) {
+        int at = batch.position();
+        return batch.getInt(at + BatchHeader.LENGTH_AT)
+                        == batch.remaining() - BatchHeader.BEFORE_LENGTH_BYTES
+                && batch.get(at + BatchHeader.MAGIC_AT) == BatchHeader.MAGIC
+                && batch.getInt(at + BatchHeader.CRC_AT) == crc(batch);
+    }
+
     /// Of everything behind the place of the checksum.
     public static int crc(ByteBuffer batch) {
         CRC32C crc = new CRC32C();

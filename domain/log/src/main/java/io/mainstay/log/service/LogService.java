@@ -411,13 +411,7 @@ public final class LogService implements Logs, AutoCloseable {
     public void read(Read read, Consumer<ReadOutcome> done) {
         LogGroup group = ledOrTell(read.topic(), read.partition(), done);
         if (group != null) {
-            reader.read(
-                    group,
-                    read.topic().partition(read.partition()),
-                    read.offset(),
-                    read.maxBytes(),
-                    read.committedOnly(),
-                    done);
+            reader.read(group, read, done);
         }
     }
 
@@ -427,13 +421,7 @@ public final class LogService implements Logs, AutoCloseable {
         if (group == null) {
             done.accept(new ReadOutcome.NoPartition());
         } else {
-            reader.read(
-                    group,
-                    read.topic().partition(read.partition()),
-                    read.offset(),
-                    read.maxBytes(),
-                    read.committedOnly(),
-                    done);
+            reader.read(group, read, done);
         }
     }
 

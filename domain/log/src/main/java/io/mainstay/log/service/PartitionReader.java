@@ -48,14 +48,11 @@ final class PartitionReader {
     }
 
     /// See [Logs#read].
-    void read(
-            LogGroup group,
-            long partition,
-            long offset,
-            int maxBytes,
-            boolean committedOnly,
-            Consumer<ReadOutcome> done) {
-        PartitionView view = group.machine().partition(partition);
+    void read(LogGroup group, Logs.Read read, Consumer<ReadOutcome> done) {
+        long offset = read.offset();
+        int maxBytes = read.maxBytes();
+        boolean committedOnly = read.committedOnly();
+        PartitionView view = group.machine().partition(read.topic().partition(read.partition()));
         if (view == null) {
             done.accept(new NoPartition());
             return;
@@ -75,7 +72,8 @@ final class PartitionReader {
             List<BatchPlace> places = view.batches(offset, end, maxBytes);
             List<ByteBuffer> near = near(bodies, places);
             if (!near.isEmpty()) {
-                done.accept(found(view, position, offset, places, near, committedOnly));
+                StoredRecords records = StoredBatches.of(view, places, near);
+                done.accept(found(view, position, offset, records, committedOnly));
                 return;
             }
         }
@@ -85,8 +83,11 @@ final class PartitionReader {
                 done,
                 seen -> {
                     List<BatchPlace> places = seen.batches(offset, end, maxBytes);
-                    return found(
-                            seen, position, offset, places, all(bodies, places), committedOnly);
+                    StoredRecords records = PlacedBatches.read(seen, places, bodies, read.room());
+                    if (records == null) {
+                        records = all(seen, places, bodies);
+                    }
+                    return found(seen, position, offset, records, committedOnly);
                 });
     }
 
@@ -107,14 +108,8 @@ final class PartitionReader {
                     if (place == null) {
                         return new Found(position, StoredRecords.NONE, List.of());
                     }
-                    List<BatchPlace> one = List.of(place);
-                    return found(
-                            seen,
-                            position,
-                            place.baseOffset(),
-                            one,
-                            all(group.group().bodies(), one),
-                            false);
+                    StoredRecords one = all(seen, List.of(place), group.group().bodies());
+                    return new Found(position, one, List.of());
                 });
     }
 
@@ -149,19 +144,12 @@ final class PartitionReader {
             PartitionView view,
             LogPosition position,
             long offset,
-            List<BatchPlace> places,
-            List<ByteBuffer> bodies,
+            StoredRecords records,
             boolean committedOnly) {
-        if (bodies.isEmpty()) {
-            // Compaction left nothing there.
-            return new Found(position, StoredRecords.NONE, List.of());
-        }
-        StoredRecords records = StoredBatches.of(view, places, bodies);
         List<AbortedTransaction> aborted = List.of();
-        if (committedOnly && !view.aborted().isEmpty()) {
-            long to = places.get(bodies.size() - 1).lastOffset() + 1;
+        if (committedOnly && records.bytes() > 0 && !view.aborted().isEmpty()) {
             aborted =
-                    view.abortedBetween(offset, to).stream()
+                    view.abortedBetween(offset, records.next()).stream()
                             .map(one -> new AbortedTransaction(one.producerId(), one.firstOffset()))
                             .toList();
         }
@@ -181,11 +169,16 @@ final class PartitionReader {
         return found;
     }
 
-    private static List<ByteBuffer> all(Bodies bodies, List<BatchPlace> places) throws IOException {
+    private static StoredRecords all(PartitionView view, List<BatchPlace> places, Bodies bodies)
+            throws IOException {
+        if (places.isEmpty()) {
+            // Compaction left nothing there.
+            return StoredRecords.NONE;
+        }
         List<ByteBuffer> found = new ArrayList<>(places.size());
         for (BatchPlace place : places) {
             found.add(bodies.read(place.address(), place.bytes()));
         }
-        return found;
+        return StoredBatches.of(view, places, found);
     }
 }

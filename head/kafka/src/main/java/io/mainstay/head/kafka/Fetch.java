@@ -51,6 +51,7 @@ final class Fetch {
     private final Call call;
     private final FetchRequestData asked;
     private final FetchSession session;
+    private final AnswerRooms.Room room;
 
     /// Whether the client hears of all partitions, not only of those with something new.
     private final boolean tellsAll;
@@ -60,6 +61,10 @@ final class Fetch {
     private boolean failed;
     private boolean ended;
     private boolean waiting;
+
+    /// Another thread may be writing to [#room].
+    private boolean reading;
+
     private int bytes;
 
     /// What the answer may have; 0 while nothing is read for it.
@@ -82,6 +87,7 @@ final class Fetch {
         this.call = call;
         this.asked = asked;
         this.session = session;
+        this.room = calls.rooms().open();
         this.tellsAll = asked.sessionEpoch() <= FetchSession.OPENS;
     }
 
@@ -94,7 +100,7 @@ final class Fetch {
                                     Math.min(asked.maxWaitMs(), MOST_WAIT_MS),
                                     TimeUnit.MILLISECONDS);
         }
-        call.caller().waits(this::giveUp);
+        call.caller().waits(this::callerGone);
         readAll();
     }
 
@@ -116,6 +122,7 @@ final class Fetch {
             ReadOutcome outcome =
                     read.orLater(() -> call.loop().execute(() -> cameLate(part, read)));
             if (outcome == null) {
+                reading = true;
                 return;
             }
             take(part, outcome);
@@ -124,7 +131,10 @@ final class Fetch {
     }
 
     private void cameLate(Part part, Answer read) {
-        if (!ended) {
+        reading = false;
+        if (ended) {
+            room.release();
+        } else {
             take(part, read.outcome());
             readOn();
         }
@@ -169,8 +179,8 @@ final class Fetch {
             return;
         }
         FetchPartition wish = part.wish();
-        int room = mostBytes - bytes;
-        if (room <= 0) {
+        int left = mostBytes - bytes;
+        if (left <= 0) {
             // Its turn comes with the next request.
             LogPosition position = calls.logs().position(topic, wish.partition());
             to.accept(
@@ -185,8 +195,9 @@ final class Fetch {
                                 topic,
                                 wish.partition(),
                                 wish.fetchOffset(),
-                                Math.min(room, wish.partitionMaxBytes()),
-                                committedOnly()),
+                                Math.min(left, wish.partitionMaxBytes()),
+                                committedOnly(),
+                                room),
                         to::accept);
     }
 
@@ -303,7 +314,15 @@ final class Fetch {
                 });
         giveUp();
         call.caller().waits(null);
+        call.caller().answerLiesIn(room);
         call.answer(answer);
+    }
+
+    private void callerGone() {
+        giveUp();
+        if (!reading) {
+            room.release();
+        }
     }
 
     private record TopicName(String name, Uuid id) {

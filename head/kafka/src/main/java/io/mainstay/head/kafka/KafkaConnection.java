@@ -69,9 +69,19 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         private boolean answered;
         private @Nullable Object answer;
 
+        /// Where records of the answer lie.
+        private AnswerRooms.@Nullable Room room;
+
         Exchange(ApiKeys key, int bytes) {
             this.key = key;
             this.bytes = bytes;
+        }
+
+        /// The answer has left, or never will.
+        void release() {
+            if (room != null) {
+                room.release();
+            }
         }
     }
 
@@ -240,7 +250,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             RequestContext asked,
             Exchange exchange,
             @Nullable ApiMessage message) {
+        exchange.room = caller().takeRoom();
         if (!context.channel().isActive()) {
+            exchange.release();
             return;
         }
         exchange.answered = true;
@@ -261,9 +273,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         }
         boolean written = false;
         while (!begun.isEmpty() && begun.getFirst().answered) {
-            Object answer = begun.removeFirst().answer;
-            if (answer != null) {
-                send(context, answer);
+            Exchange first = begun.removeFirst();
+            if (first.answer != null) {
+                send(context, first, first.answer);
                 written = true;
             }
         }
@@ -273,11 +285,17 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         goOn(context);
     }
 
-    private void send(ChannelHandlerContext context, Object answer) {
+    private void send(ChannelHandlerContext context, Exchange exchange, Object answer) {
         ChannelFuture sent = context.write(answer);
         if (answer instanceof LargeAnswer large) {
             calls.answers().left(large.length());
-            sent.addListener(_ -> calls.answers().ended(large.length()));
+            sent.addListener(
+                    _ -> {
+                        calls.answers().ended(large.length());
+                        exchange.release();
+                    });
+        } else {
+            exchange.release();
         }
     }
 
@@ -325,7 +343,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         throttle.end();
         waiting.forEach(ByteBuf::release);
         waiting.clear();
-        begun.forEach(exchange -> ReferenceCountUtil.release(exchange.answer));
+        for (Exchange exchange : begun) {
+            ReferenceCountUtil.release(exchange.answer);
+            exchange.release();
+        }
         begun.clear();
         if (caller != null) {
             caller.gone();

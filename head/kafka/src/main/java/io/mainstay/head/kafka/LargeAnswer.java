@@ -2,6 +2,7 @@ package io.mainstay.head.kafka;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.stream.ChunkedInput;
 
@@ -12,7 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 
 /// An answer with records that goes out as the client takes it, through buffers that are used again and again: one of the answer's size would be new memory each time, and
-/// a client that reads slowly would hold it. Event loop only.
+/// a client that reads slowly would hold it. Its parts must stay as they are until it has left. Event loop only.
 final class LargeAnswer implements ChunkedInput<ByteBuf> {
 
     static final int CHUNK_BYTES = 128 << 10;
@@ -24,12 +25,37 @@ final class LargeAnswer implements ChunkedInput<ByteBuf> {
     /// @param bytes of all parts
     LargeAnswer(Collection<ByteBuffer> parts, int bytes) {
         this.parts = new ArrayDeque<>(parts);
+        this.parts.removeIf(part -> !part.hasRemaining());
         this.bytes = bytes;
+    }
+
+    /// All of it, in a buffer that has nothing to do with its parts.
+    ByteBuf copy(ByteBufAllocator allocator) {
+        return copy(allocator, bytes);
     }
 
     @Override
     public ByteBuf readChunk(ByteBufAllocator allocator) {
-        int size = Math.min(CHUNK_BYTES, bytes - sent);
+        if (goesAsItIs(parts.getFirst())) {
+            sent += parts.getFirst().remaining();
+            return Unpooled.wrappedBuffer(parts.removeFirst());
+        }
+        int size = 0;
+        for (ByteBuffer part : parts) {
+            if (size >= CHUNK_BYTES || goesAsItIs(part)) {
+                break;
+            }
+            size += part.remaining();
+        }
+        return copy(allocator, Math.min(CHUNK_BYTES, size));
+    }
+
+    /// The socket can take it from where it lies, and it is worth a call of its own.
+    private static boolean goesAsItIs(ByteBuffer part) {
+        return part.isDirect() && part.remaining() >= CHUNK_BYTES / 2;
+    }
+
+    private ByteBuf copy(ByteBufAllocator allocator, int size) {
         ByteBuf chunk = allocator.directBuffer(size, size);
         ByteBuffer target = chunk.nioBuffer(0, size);
         while (target.hasRemaining()) {

@@ -82,7 +82,7 @@ final class Responses {
             Output output = new Output(ByteBuffer.allocate(own));
             write(output, size.totalSize(), header, headerVersion, message, version, cache);
             LargeAnswer answer = new LargeAnswer(output.parts(), bytes);
-            return bytes <= LargeAnswer.CHUNK_BYTES ? answer.readChunk(allocator) : answer;
+            return bytes <= LargeAnswer.CHUNK_BYTES ? answer.copy(allocator) : answer;
         }
         ByteBuf out = allocator.directBuffer(bytes, bytes);
         boolean written = false;

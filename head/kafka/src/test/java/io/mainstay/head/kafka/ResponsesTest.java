@@ -32,7 +32,7 @@ class ResponsesTest {
 
     private final Random random = new Random(1);
 
-    /// Cut anywhere, as batches are in memory.
+    /// Cut anywhere, as batches are in the heap and beside it.
     private StoredRecords cut(byte[] all) {
         return new StoredRecords() {
             @Override
@@ -44,8 +44,12 @@ class ResponsesTest {
             public List<ByteBuffer> parts() {
                 List<ByteBuffer> parts = new ArrayList<>();
                 for (int from = 0; from < all.length; ) {
-                    int count = Math.min(all.length - from, random.nextInt(50_000));
-                    parts.add(ByteBuffer.wrap(all, from, count).slice());
+                    int count = Math.min(all.length - from, random.nextInt(100_000));
+                    ByteBuffer part = ByteBuffer.wrap(all, from, count).slice();
+                    parts.add(
+                            random.nextBoolean()
+                                    ? part
+                                    : ByteBuffer.allocateDirect(count).put(part).flip());
                     from += count;
                 }
                 return parts;
