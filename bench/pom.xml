@@ -15,6 +15,11 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kernel</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-protocol</artifactId></dependency>
+    <dependency>
+      <groupId>io.mainstay</groupId><artifactId>mainstay-client</artifactId>
+      <!-- For its ids; Curator brings a Guava. -->
+      <exclusions><exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-messaging</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-base</artifactId></dependency>

@@ -225,25 +225,32 @@ public final class KafkaBench implements Callable<Integer> {
 
     private void manyPartitions(List<TopicClient> clients) throws Exception {
         System.out.printf(
-                "%na record alone, of 100 bytes, to a consumer of all partitions%n%-16s %12s %12s %9s %9s %12s%n",
-                "server", "partitions", "records/s", "p50 ms", "p99 ms", "CPU us each");
+                "%na record alone, of 100 bytes, to a consumer that waits for it%n%-16s %12s %12s %12s %9s %9s %12s%n",
+                "server", "partitions", "it reads", "records/s", "p50 ms", "p99 ms", "CPU us each");
         for (TopicClient client : clients) {
-            lone(client, List.of(topic(client, partitions)), partitions);
+            List<String> small = List.of(topic(client, partitions));
+            // Compiled code is what is compared.
+            client.alone(small, partitions, warmUp);
+            lone(client, partitions, small, partitions);
             int size = Math.min(many, MOST_PARTITIONS);
             List<String> large = new ArrayList<>();
             for (int made = 0; made < many; made += size) {
                 large.add(topic(client, size));
             }
-            lone(client, large, size);
+            lone(client, many, large, size);
+            lone(client, many, small, partitions);
         }
     }
 
-    private void lone(TopicClient client, List<String> all, int size) throws Exception {
+    /// @param there how many partitions the server has
+    /// @param size partitions of each of the topics that are used
+    private void lone(TopicClient client, int there, List<String> all, int size) throws Exception {
         double cpu = client.server().cpuSeconds();
         long[] nanos = client.alone(all, size, seconds);
         System.out.printf(
-                "%-16s %,12d %,12.0f %9.2f %9.2f %,12.0f%n",
+                "%-16s %,12d %,12d %,12.0f %9.2f %9.2f %,12.0f%n",
                 client.server().name(),
+                there,
                 all.size() * size,
                 (double) nanos.length / seconds,
                 nanos[nanos.length / 2] / 1e6,

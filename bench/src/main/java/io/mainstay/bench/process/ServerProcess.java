@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// A server that is compared, with a data directory of its own.
 ///
@@ -52,7 +53,9 @@ public record ServerProcess(String name, Process process, int port, List<String>
                         "-X",
                         head + ".port=" + port));
         for (String other : OTHER_HEADS) {
-            command.addAll(List.of("-X", other + ".port=0"));
+            if (Stream.of(settings).noneMatch(given -> given.startsWith(other + ".port="))) {
+                command.addAll(List.of("-X", other + ".port=0"));
+            }
         }
         for (String setting : settings) {
             command.addAll(List.of("-X", setting));

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 
 /// Transactions without work at a node and at Seata's server, in turn, with Seata's own client.
@@ -20,6 +23,8 @@ import java.util.concurrent.Callable;
                 "Global transactions beside Seata's server, which answers before it syncs, and one that syncs as the node does.",
         mixinStandardHelpOptions = true)
 public final class TransactionBench implements Callable<Integer> {
+
+    private static final String SAGAS = "Mainstay, saga";
 
     @Option(names = "--java", required = true, hidden = true)
     private String java = "";
@@ -53,8 +58,24 @@ public final class TransactionBench implements Callable<Integer> {
     @Option(
             names = "--branches",
             split = ",",
-            description = "of each transaction, in TCC mode (default: ${DEFAULT-VALUE})")
+            description =
+                    "of each transaction: in TCC mode, and at the node as a saga too (default: ${DEFAULT-VALUE})")
     private List<Integer> branches = List.of(0, 2);
+
+    @Option(names = "--node-only", description = "without Seata's servers")
+    private boolean nodeOnly;
+
+    @Option(
+            names = "--syncing-only",
+            description = "without the server of Seata that does not sync")
+    private boolean syncingOnly;
+
+    /// One load of one server.
+    private interface Side {
+        /// @param before seconds of load that do not count: client and server compile their code then
+        /// @return seconds of the server's processor time for a million transactions
+        double measure(int before) throws Exception;
+    }
 
     @Override
     public Integer call() throws Exception {
@@ -63,9 +84,22 @@ public final class TransactionBench implements Callable<Integer> {
         List<ServerProcess> servers = new ArrayList<>();
         try {
             System.out.println("starting the servers; their logs: " + work);
-            servers.add(ServerProcess.node(java, serverClasspath, work, "seata"));
-            servers.add(SeataServer.start(java, peerClasspath, work, false));
-            servers.add(SeataServer.start(java, peerClasspath, work, true));
+            int dtmPort = ServerProcess.freePort();
+            int httpPort = ServerProcess.freePort();
+            servers.add(
+                    ServerProcess.node(
+                            java,
+                            serverClasspath,
+                            work,
+                            "seata",
+                            "dtm.port=" + dtmPort,
+                            "http.port=" + httpPort));
+            if (!nodeOnly) {
+                if (!syncingOnly) {
+                    servers.add(SeataServer.start(java, peerClasspath, work, false));
+                }
+                servers.add(SeataServer.start(java, peerClasspath, work, true));
+            }
             System.out.printf(
                     "%8s  %-16s %8s %10s %10s %8s %20s%n",
                     "branches",
@@ -76,27 +110,58 @@ public final class TransactionBench implements Callable<Integer> {
                     "failed",
                     "CPU-s per million");
             for (int each : branches) {
-                double[] cpu = new double[servers.size()];
-                for (int round = 0; round < rounds; round++) {
-                    for (int i = 0; i < cpu.length; i++) {
-                        int before = round == 0 ? Math.max(warmUp, seconds) : seconds;
-                        cpu[i] += measure(servers.get(i), each, before, work);
-                    }
-                }
-                for (int i = 1; i < cpu.length; i++) {
-                    System.out.printf(
-                            "%8d  %s takes %.1f times the node's processor time%n",
-                            each, servers.get(i).name(), cpu[i] / cpu[0]);
-                }
+                compare(servers, dtmPort, each, work);
             }
+            System.out.printf(
+                    "ids of one thread of the Java library: %,.0f a second%n",
+                    IdRate.perSecond(httpPort, seconds));
             return 0;
         } finally {
             servers.forEach(ServerProcess::close);
         }
     }
 
-    /// @param before seconds of load that do not count: client and server compile their code then
-    /// @return seconds of the server's processor time for a million transactions
+    /// @param servers the node first
+    private void compare(List<ServerProcess> servers, int dtmPort, int each, Path work)
+            throws Exception {
+        ServerProcess node = servers.getFirst();
+        Map<String, Side> sides = new LinkedHashMap<>();
+        for (ServerProcess server : servers) {
+            sides.put(server.name(), before -> measure(server, each, before, work));
+        }
+        if (each > 0) {
+            sides.put(SAGAS, before -> sagas(node, dtmPort, each, before));
+        }
+        Map<String, Double> cpu = new HashMap<>();
+        for (int round = 0; round < rounds; round++) {
+            int before = round == 0 ? Math.max(warmUp, seconds) : seconds;
+            for (Map.Entry<String, Side> side : sides.entrySet()) {
+                cpu.merge(side.getKey(), side.getValue().measure(before), Double::sum);
+            }
+        }
+        for (ServerProcess peer : servers.subList(1, servers.size())) {
+            double its = cpu.getOrDefault(peer.name(), Double.NaN);
+            System.out.printf(
+                    "%8d  %s takes %.1f times the node's processor time%s%n",
+                    each,
+                    peer.name(),
+                    its / cpu.getOrDefault(node.name(), Double.NaN),
+                    each == 0
+                            ? ""
+                            : ", %.1f times that of its sagas"
+                                    .formatted(its / cpu.getOrDefault(SAGAS, Double.NaN)));
+        }
+    }
+
+    private double sagas(ServerProcess node, int port, int each, int before) throws Exception {
+        try (EmptySagas load = new EmptySagas(port)) {
+            load.run(each, threads, before);
+            double start = node.cpuSeconds();
+            Counted counted = load.run(each, threads, seconds);
+            return shown(SAGAS, node, each, counted, node.cpuSeconds() - start);
+        }
+    }
+
     private double measure(ServerProcess server, int each, int before, Path work)
             throws IOException, InterruptedException {
         List<String> command =
@@ -133,7 +198,12 @@ public final class TransactionBench implements Callable<Integer> {
                 if (line.equals("begin")) {
                     start = server.cpuSeconds();
                 } else if (line.startsWith("end ")) {
-                    return shown(server, each, line.split(" "), server.cpuSeconds() - start);
+                    return shown(
+                            server.name(),
+                            server,
+                            each,
+                            Counted.of(line),
+                            server.cpuSeconds() - start);
                 }
             }
             throw new IOException("the client ended early; its log: " + work.resolve("client.log"));
@@ -142,27 +212,26 @@ public final class TransactionBench implements Callable<Integer> {
         }
     }
 
-    private double shown(ServerProcess server, int each, String[] end, double cpu)
+    private double shown(String name, ServerProcess server, int each, Counted counted, double cpu)
             throws IOException {
-        long count = Long.parseLong(end[1]);
+        long count = counted.transactions();
         if (count == 0) {
             throw new IOException(server.name() + " took no transaction; its log: " + server.log());
         }
-        long confirmed = Long.parseLong(end[5]);
-        if (confirmed < count * each) {
+        if (counted.branches() < count * each) {
             throw new IOException(
-                    "%s confirmed %,d of %,d branches; its log: %s"
-                            .formatted(server.name(), confirmed, count * each, server.log()));
+                    "%s called %,d of %,d branches; its log: %s"
+                            .formatted(name, counted.branches(), count * each, server.log()));
         }
         double perMillion = cpu * 1e6 / count;
         System.out.printf(
                 "%8d  %-16s %,8.0f %10.2f %10.2f %8s %20.1f%n",
                 each,
-                server.name(),
+                name,
                 (double) count / seconds,
-                Long.parseLong(end[3]) / 1e3,
-                Long.parseLong(end[4]) / 1e3,
-                end[2],
+                counted.medianUs() / 1e3,
+                counted.p99Us() / 1e3,
+                counted.failed(),
                 perMillion);
         return perMillion;
     }
