@@ -10,6 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,12 @@ final class Heads {
     }
 
     List<Endpoint> endpoints() {
-        return running.stream().flatMap(head -> head.endpoints().stream()).toList();
+        // Asked before each call to a branch.
+        List<Endpoint> all = new ArrayList<>();
+        for (Head head : running) {
+            all.addAll(head.endpoints());
+        }
+        return all;
     }
 
     /// URL of each port by its name.

@@ -48,9 +48,13 @@ final class Decisions {
     }
 
     private TransJson read(Caller caller, byte[] json) throws BadTransException {
+        return read(caller, JsonFields.parse("the body", json));
+    }
+
+    private TransJson read(Caller caller, JsonFields fields) throws BadTransException {
         TransJson sent =
                 TransJson.read(
-                        json,
+                        fields,
                         transactions.usualTerms(),
                         caller.principal().name(),
                         caller.protocol());
@@ -91,7 +95,7 @@ final class Decisions {
             workflows.end(caller, fields);
             return;
         }
-        TransJson sent = read(caller, json);
+        TransJson sent = read(caller, fields);
         transactions.submit(
                 sent.draft(),
                 caller.onLoop(outcome -> caller.outcome(outcome, _ -> submitted(caller, sent))));

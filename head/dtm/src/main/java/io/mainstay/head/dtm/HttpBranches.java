@@ -47,6 +47,7 @@ final class HttpBranches implements BranchCaller, AutoCloseable {
     private final ConnectRule rule;
     private final Instances instances;
     private final HostNames names;
+    private final Uris uris = new Uris();
     private final HttpClientAgent client;
 
     /// Speaks HTTP/2 without TLS.
@@ -76,7 +77,7 @@ final class HttpBranches implements BranchCaller, AutoCloseable {
     public Optional<String> objection(String target) {
         try {
             String address = address(target);
-            URI uri = new URI(address);
+            URI uri = uris.of(address);
             if (!address.startsWith("lb://")) {
                 Place.of(uri);
             }
@@ -113,7 +114,7 @@ final class HttpBranches implements BranchCaller, AutoCloseable {
         URI uri;
         Place place;
         try {
-            uri = new URI(target);
+            uri = uris.of(target);
             place = Place.of(uri);
         } catch (URISyntaxException malformed) {
             done.accept(

@@ -27,14 +27,12 @@ final class PlainSpeech implements Speech {
     }
 
     private static String path(BranchCall call, String op, URI uri) {
-        return "%s%sgid=%s&trans_type=%s&branch_id=%s&op=%s"
-                .formatted(
-                        Speech.path(uri),
-                        uri.getRawQuery() == null ? "?" : "&",
-                        encoded(call.gid()),
-                        DtmNames.of(call.mode()),
-                        encoded(call.branch()),
-                        encoded(op));
+        return Speech.path(uri)
+                + (uri.getRawQuery() == null ? "?" : "&")
+                + ("gid=" + encoded(call.gid()))
+                + ("&trans_type=" + DtmNames.of(call.mode()))
+                + ("&branch_id=" + encoded(call.branch()))
+                + ("&op=" + encoded(op));
     }
 
     private static String encoded(String text) {

@@ -29,9 +29,8 @@ record TransJson(Draft draft, boolean waits) {
 
     /// @param usual what a transaction has that says nothing else
     /// @param spoken how branches are called where nothing else is said
-    static TransJson read(byte[] json, Terms usual, String user, Protocol spoken)
+    static TransJson read(JsonFields fields, Terms usual, String user, Protocol spoken)
             throws BadTransException {
-        JsonFields fields = JsonFields.parse("the body", json);
         String type = fields.text("trans_type");
         Mode mode = DtmNames.mode(type);
         if (mode == null) {
