@@ -9,6 +9,8 @@ import com.rabbitmq.client.MessageProperties;
 import io.mainstay.testkit.Conditions;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.Date;
@@ -92,6 +94,32 @@ class StreamsTest {
             Delivery delivery = inbox.next();
             assertThat(Amqp.text(delivery.getBody())).isEqualTo("m" + i);
             channel.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
+        }
+        assertThat(read(amqp, queue, "first").nextTexts(MESSAGES)).isEqualTo(from(0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNackGivesRoomLikeAnAck(boolean inTransactions, Amqp amqp) throws Exception {
+        String queue = stream(amqp);
+        Channel channel = amqp.channel();
+        channel.basicQos(5);
+        if (inTransactions) {
+            channel.txSelect();
+        }
+        Inbox inbox = Inbox.on(channel, queue, false, Map.of("x-stream-offset", "first"));
+        for (int i = 0; i < MESSAGES; i++) {
+            Delivery delivery = inbox.next();
+            assertThat(Amqp.text(delivery.getBody())).isEqualTo("m" + i);
+            long tag = delivery.getEnvelope().getDeliveryTag();
+            if (i % 2 == 0) {
+                channel.basicNack(tag, false, i % 4 == 0);
+            } else {
+                channel.basicReject(tag, i % 4 == 1);
+            }
+            if (inTransactions) {
+                channel.txCommit();
+            }
         }
         assertThat(read(amqp, queue, "first").nextTexts(MESSAGES)).isEqualTo(from(0));
     }
@@ -262,14 +290,14 @@ class StreamsTest {
                 "automatic acknowledgement",
                 shown,
                 channel -> Inbox.on(channel, queue, true, Map.of()));
-        String refusal = "basic.nack and basic.reject";
         notSupported(
                 amqp,
-                refusal,
+                "basic.recover",
                 shown,
-                channel -> channel.basicNack(tag(channel, queue), false, true));
-        notSupported(
-                amqp, refusal, shown, channel -> channel.basicReject(tag(channel, queue), false));
+                channel -> {
+                    tag(channel, queue);
+                    channel.basicRecover();
+                });
         assertThat(read(amqp, queue, "first").nextTexts(MESSAGES)).isEqualTo(from(0));
     }
 

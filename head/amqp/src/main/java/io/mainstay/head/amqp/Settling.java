@@ -87,21 +87,9 @@ final class Settling {
         acked.add(before - book.count());
     }
 
-    /// In a transaction a stream has its say when it is committed.
+    /// A stream keeps what it has delivered, and gives it to no reader twice: there this only makes room, as in RabbitMQ 4.
     void nack(long tag, boolean multiple, boolean requeue) throws AmqpException {
-        notAcked = null;
         settle(tag, multiple, requeue ? Settlement.REQUEUE : Settlement.REJECT);
-        if (!transactions.selected()) {
-            noStream("basic.nack and basic.reject");
-        }
-    }
-
-    /// What a stream has delivered can only be acknowledged, as long as it is there.
-    private void noStream(String method) throws AmqpException {
-        QueueView stream = notAcked;
-        if (stream != null && channel.connection().vhost().queue(stream.name()) != null) {
-            throw Names.notOfStreams(method, stream);
-        }
     }
 
     /// @param answered whether the client waits for recover-ok
@@ -111,7 +99,10 @@ final class Settling {
         }
         notAcked = null;
         returnAll();
-        noStream("basic.recover");
+        QueueView stream = notAcked;
+        if (stream != null && channel.connection().vhost().queue(stream.name()) != null) {
+            throw Names.notOfStreams("basic.recover", stream);
+        }
         if (answered) {
             channel.out().bare(channel.number(), MethodId.BASIC_RECOVER_OK);
         }
@@ -124,11 +115,12 @@ final class Settling {
                     tag,
                     multiple,
                     (taken, source, sequence) -> {
-                        note(source, settlement);
+                        Settlement meant = settlement;
                         if (source instanceof ChannelConsumer consumer) {
                             consumer.held();
+                            meant = isOfStream(consumer) ? Settlement.ACK : settlement;
                         }
-                        transactions.hold(taken, source, sequence, settlement);
+                        transactions.hold(taken, source, sequence, meant);
                     });
             unacked.set(book.count());
         } else {
@@ -186,9 +178,13 @@ final class Settling {
     private void note(Object source, Settlement settlement) {
         if (settlement != Settlement.ACK
                 && source instanceof ChannelConsumer consumer
-                && consumer.queue().type() == QueueView.Type.STREAM) {
+                && isOfStream(consumer)) {
             notAcked = consumer.queue();
         }
+    }
+
+    private static boolean isOfStream(ChannelConsumer consumer) {
+        return consumer.queue().type() == QueueView.Type.STREAM;
     }
 
     /// Everything that is unsettled goes back to its queue.

@@ -226,15 +226,6 @@ final class StreamScript {
                     new Step(
                             "purge " + stream,
                             client -> "" + client.raw(1).queuePurge(stream).getMessageCount());
-            case 2 ->
-                    new Step(
-                            "from %s: nack".formatted(channel),
-                            client ->
-                                    client.holder(channel)
-                                            .settle(
-                                                    0,
-                                                    false,
-                                                    (raw, tag) -> raw.basicNack(tag, false, true)));
             default ->
                     new Step(
                             "%s: publish to a stream that is not there".formatted(channel),
