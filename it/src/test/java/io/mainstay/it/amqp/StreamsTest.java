@@ -149,7 +149,7 @@ class StreamsTest {
     }
 
     @Test
-    void aTransactionThatRefusesIsRefusedWhenItIsCommitted(Amqp amqp) throws Exception {
+    void aNackThatIsRolledBackCanBeMadeAgain(Amqp amqp) throws Exception {
         String queue = stream(amqp);
         Channel channel = prefetching(amqp);
         channel.txSelect();
@@ -158,10 +158,9 @@ class StreamsTest {
         channel.basicNack(tag, false, true);
         channel.txRollback();
         channel.basicReject(tag, false);
-        ClosedBy.verify(
-                ClosedBy.connection(540, "basic.nack and basic.reject not supported"),
-                channel,
-                channel::txCommit);
+        channel.txCommit();
+        // As many as the prefetch, and one for the room.
+        assertThat(inbox.nextTexts(10)).isEqualTo(from(1).subList(0, 10));
     }
 
     @Test
