@@ -23,5 +23,7 @@ public interface Bodies {
     /// of their own. May block, as [#read].
     ///
     /// @return false if they cannot be had this way: `target` holds anything then, and [#read] has them or says why not
-    boolean copyUnchecked(long address, ByteBuffer target);
+    default boolean copyUnchecked(long address, ByteBuffer target) {
+        return false;
+    }
 }

@@ -57,9 +57,11 @@ public interface Journal extends AutoCloseable {
     ///
     /// @param payloadBytes of the whole record, which ends at `recordEnd`
     /// @param from the first byte of the payload that is wanted; `target` says how many
-    /// @return false if the record is gone: `target` holds anything then
-    boolean readPart(long recordEnd, int payloadBytes, int from, ByteBuffer target)
-            throws IOException;
+    /// @return false if the record is gone, or this journal reads whole ones only: `target` holds anything then
+    default boolean readPart(long recordEnd, int payloadBytes, int from, ByteBuffer target)
+            throws IOException {
+        return false;
+    }
 
     /// Says that `group` needs nothing before `position` any more; segments that no group needs are recycled.
     void release(int group, long position);
