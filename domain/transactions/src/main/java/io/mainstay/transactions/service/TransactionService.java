@@ -153,18 +153,16 @@ public final class TransactionService implements Transactions, AutoCloseable {
 
     @Override
     public void prepare(Draft draft, Consumer<TransactionOutcome> done) {
-        resolve(
-                draft,
-                whole -> begin(groupOf(whole.gid()), whole, new Prepare(whole), false, done),
-                done);
+        prepare(groupOf(draft.gid()), draft, done);
     }
 
     @Override
     public void prepareNew(Draft draft, Consumer<TransactionOutcome> done) {
-        resolve(
-                draft,
-                whole -> begin(usualGroup(whole.gid()), whole, new Prepare(whole), false, done),
-                done);
+        prepare(usualGroup(draft.gid()), draft, done);
+    }
+
+    private void prepare(TransactionGroup group, Draft draft, Consumer<TransactionOutcome> done) {
+        resolve(draft, whole -> begin(group, whole, new Prepare(whole), false, done), done);
     }
 
     @Override
