@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /// | waited for its whole time in vain | half as many |
 /// | came after a pause | nobody |
 ///
-/// One client or two never make it wait, nor does a single burst. It never waits for more than three quarters of what a commit has had, so some clients are at work while the
+/// One or two commands at a time never make it wait, nor does a single burst. It never waits for more than three quarters of what a commit has had, so some clients are at work while the
 /// others are served. Linux' ext4 and MariaDB gather their commits for the same reason.
 final class CommitPace implements GroupCommit {
 

@@ -209,7 +209,7 @@ public final class Settings {
                         "µs",
                         0,
                         10_000,
-                        "While several clients write at the same time a change may wait so long for theirs, to share a sync with them; one or two clients never wait. 0: nobody does, which takes more processor time."));
+                        "While many changes are under way, of one client or of several, each may wait so long for others, to share a sync; one or two at a time never wait. 0: nobody does, which takes more processor time."));
     }
 
     private static void heads(House house, List<Setting> to) {
