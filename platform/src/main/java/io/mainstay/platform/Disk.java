@@ -51,6 +51,11 @@ public interface Disk {
         /// Reads until `target` is full or the file ends; returns the bytes read (0 at the end).
         int read(ByteBuffer target, long position) throws IOException;
 
+        /// Whether a read of these bytes would not wait for the disk at this moment; false if that is not known.
+        default boolean isInMemory(long position, int bytes) {
+            return false;
+        }
+
         long size() throws IOException;
 
         void truncate(long size) throws IOException;

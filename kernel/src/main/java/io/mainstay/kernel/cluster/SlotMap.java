@@ -45,10 +45,16 @@ public final class SlotMap {
 
     /// Stable for ever: it decides where data lies.
     public static int slotOf(String namespace, String name) {
+        return slotOf(
+                namespace.getBytes(StandardCharsets.UTF_8), name.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// The same of both in UTF-8.
+    public static int slotOf(byte[] namespace, byte[] name) {
         CRC32C crc = new CRC32C();
-        crc.update(namespace.getBytes(StandardCharsets.UTF_8));
+        crc.update(namespace);
         crc.update(0);
-        crc.update(name.getBytes(StandardCharsets.UTF_8));
+        crc.update(name);
         return (int) (crc.getValue() & (SLOTS - 1));
     }
 

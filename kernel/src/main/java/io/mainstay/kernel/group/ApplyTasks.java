@@ -22,9 +22,13 @@ final class ApplyTasks {
         waiting.add(new Task(offset, body, failed));
     }
 
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
     /// Runs what has become due.
     void run(long applied) {
-        for (int i = waiting.size(); i > 0; i--) {
+        for (int i = waiting.isEmpty() ? 0 : waiting.size(); i > 0; i--) {
             Task task = waiting.poll();
             if (task == null) {
                 return;

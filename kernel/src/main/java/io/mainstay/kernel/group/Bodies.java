@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.journal.Unchecked;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -19,11 +21,8 @@ public interface Bodies {
     /// @throws IOException if they cannot be read, or are not what was written; the message says where
     ByteBuffer read(long address, int bytes) throws IOException;
 
-    /// Copies the bytes from `address` on into what remains of `target`, without reading what lies around them, and so without the journal's checksum: for bytes that have one
-    /// of their own. May block, as [#read].
-    ///
-    /// @return false if they cannot be had this way: `target` holds anything then, and [#read] has them or says why not
-    default boolean copyUnchecked(long address, ByteBuffer target) {
-        return false;
+    /// Where the bytes lie on the disk, for those that have a checksum of their own; `null` if that is not known: [#read] has them or says why not. Any thread.
+    default @Nullable Unchecked unchecked(long address, int bytes) {
+        return null;
     }
 }

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.journal.Unchecked;
 
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -115,23 +116,14 @@ final class BodyExtent implements BodyPiece {
                 : here;
     }
 
-    /// See [Bodies#copyUnchecked]. Where entries lie in a batch of several is known only to who reads all of it.
-    boolean copyUnchecked(Journal journal, long address, ByteBuffer target) {
-        ByteBuffer near = cached(address, target.remaining());
-        if (near != null) {
-            target.put(near);
-            return true;
-        }
+    /// See [Bodies#unchecked]. Where entries lie in a batch of several is known only to who reads all of it.
+    @Nullable Unchecked unchecked(Journal journal, long address, int bytes) {
         int around = batchBytes - (int) (end - start);
         if (around >= DefaultRecordBatch.RECORD_BATCH_OVERHEAD + 2 * LEAST_AROUND_ENTRY_BYTES) {
-            return false;
+            return null;
         }
         int from = around - BEHIND_ENTRY_BYTES + (int) (address - start);
-        try {
-            return journal.readPart(recordEnd, batchBytes, from, target);
-        } catch (IOException toldByCheckedRead) {
-            return false;
-        }
+        return journal.part(recordEnd, batchBytes, from, bytes);
     }
 
     /// The bytes of a batch, and where its entries are.

@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.kernel.group.PendingProposals.Pending;
-import io.mainstay.kernel.group.StateMachine.Frozen;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Threads;
 
@@ -15,12 +14,9 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /// The apply half of a group: reads our own log up to what is committed *and* synced, applies it, publishes, answers. Apply thread only.
 ///
@@ -30,52 +26,19 @@ final class GroupApply {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupApply.class);
 
-    /// A state that cannot have more than this part of [RaftGroupsConfig#snapshotLogBytes] is written at once: another thread would cost more.
-    private static final long SMALL = 64;
-
-    /// A snapshot that could not be written is tried again after so long.
-    private static final long SNAPSHOT_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    /// After the last word of somebody who copies the files of a snapshot, the next one may be taken.
-    private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    /// It is taken all the same when the log has so many times more than after it usually is.
-    private static final long MOST_KEPT = 16;
-
     /// Batches applied before views are published and proposers answered.
     private static final int BATCHES_PER_ROUND = 64;
+
+    private static final int QUICK_BYTES = 16 << 10;
 
     private final LocalGroup group;
     private final GroupLog log;
     private final Machines machines;
     private final Snapshots snapshots;
     private final GroupBodies bodies;
-    private final RaftGroupsConfig config;
-    private final SnapshotTaken snapshotTaken;
-    private final Threads threads;
-    private final Runnable wake;
+    private final SnapshotTaking taking;
     private long next;
     private int lastEpoch;
-    private long bytesSinceSnapshot;
-    private long stateBytes;
-    private long bodyBytesAtSnapshot;
-    private long snapshotNanos;
-
-    /// The offset of the snapshot that was taken last and is not known to be the group's yet, or -1.
-    private long unconfirmedSnapshot = -1;
-
-    /// Bytes of all entries in that snapshot.
-    private long unconfirmedBytes;
-
-    private boolean snapshotFailed;
-
-    /// See [#keepFiles()].
-    private volatile long keptUntil;
-
-    private volatile boolean kept;
-
-    /// The one that another thread writes. Written by the apply thread.
-    private volatile @Nullable LateSnapshot late;
 
     private long lastTimeMs;
 
@@ -106,11 +69,17 @@ final class GroupApply {
         this.machines = machines;
         this.snapshots = snapshots;
         this.bodies = bodies;
-        this.config = config;
-        this.snapshotTaken = snapshotTaken;
-        this.threads = threads;
-        this.wake = wake;
-        this.snapshotNanos = group.clock.nanoTime();
+        this.taking =
+                new SnapshotTaking(
+                        group,
+                        log,
+                        machines,
+                        snapshots,
+                        bodies,
+                        config,
+                        snapshotTaken,
+                        threads,
+                        wake);
         machines.writeUpTo(() -> group.writtenLevel.getAsInt());
     }
 
@@ -128,7 +97,7 @@ final class GroupApply {
         applying = -1;
         snapshots.placeFiles(id, machines.folders());
         Snapshots.State state = snapshots.readState(id);
-        stateBytes = state.machines().remaining();
+        taking.restored(state.machines().remaining());
         machines.restore(state.machines());
         lastTimeMs = state.timeMs();
         group.time.heard(lastTimeMs, false);
@@ -141,7 +110,6 @@ final class GroupApply {
         lastEpoch = id.epoch();
         group.snapshotOffset = id.offset();
         group.applied = next - 1;
-        bytesSinceSnapshot = 0;
         show();
     }
 
@@ -163,20 +131,32 @@ final class GroupApply {
             end();
             return false;
         }
-        try {
-            if (group.newer() != null) {
-                group.runApplyTasks();
-                return false;
-            }
-            if (next < log.startOffset()) {
-                restore();
-            }
-            boolean more = applyBatches();
-            if (bodies.keepsMuch()) {
-                bodies.forgetBefore(machines.bodiesNeededFrom());
-            }
+        return guarded(this::wholeRound);
+    }
+
+    private boolean wholeRound() throws IOException {
+        if (group.newer() != null) {
             group.runApplyTasks();
-            return more;
+            return false;
+        }
+        if (next < log.startOffset()) {
+            restore();
+        }
+        boolean more = applyBatches(Long.MAX_VALUE);
+        if (bodies.keepsMuch()) {
+            bodies.forgetBefore(machines.bodiesWantedFrom(entryBytes));
+        }
+        group.runApplyTasks();
+        return more;
+    }
+
+    private interface Round {
+        boolean run() throws IOException;
+    }
+
+    private boolean guarded(Round round) {
+        try {
+            return round.run();
         } catch (NewerFormatException e) {
             group.waitForRelease(e, applying);
             return false;
@@ -190,17 +170,59 @@ final class GroupApply {
         }
     }
 
-    private void end() {
-        LateSnapshot writing = late;
-        if (writing != null) {
-            writing.cancel();
+    /// As much of a [#round] as is [quick][StateMachine#isQuick]; returns true if a whole one has to follow.
+    boolean quickRound() {
+        if (ended) {
+            return false;
         }
+        if (group.fenced() || group.newer() != null || next < log.startOffset()) {
+            return true;
+        }
+        if (next >= log.committedEnd()) {
+            return group.hasApplyTasks();
+        }
+        return guarded(
+                () -> {
+                    applyBatches(quickEnd());
+                    return due(next) != null || group.hasApplyTasks();
+                });
+    }
+
+    /// Behind the last of a few quick batches.
+    private long quickEnd() throws IOException {
+        long end = next;
+        int bytes = 0;
+        for (BatchRef batch = due(end); batch != null; batch = due(end)) {
+            bytes += batch.bytes;
+            if (bytes > QUICK_BYTES || !isQuick(batch)) {
+                break;
+            }
+            end = batch.lastOffset + 1;
+        }
+        return end;
+    }
+
+    private boolean isQuick(BatchRef batch) throws IOException {
+        if (batch.control || !batch.isInMemory()) {
+            return false;
+        }
+        for (Record record : batch.records(group.journal).records()) {
+            if (!machines.isQuick(record.value())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void end() {
+        taking.cancel();
         group.endApplying();
         ended = true;
     }
 
-    private boolean applyBatches() throws IOException {
-        if (due() == null) {
+    /// @param end no batch from that offset on
+    private boolean applyBatches(long end) throws IOException {
+        if (next >= end || due(next) == null) {
             // Most groups, most of the time.
             return false;
         }
@@ -210,7 +232,7 @@ final class GroupApply {
         int batches;
         NewerFormatException unread = null;
         try {
-            batches = applyBatches(answers, effects);
+            batches = applyBatches(end, answers, effects);
         } catch (NewerFormatException e) {
             // What stands before that entry is applied and is shown.
             next = Math.max(next, applying);
@@ -250,24 +272,27 @@ final class GroupApply {
         }
     }
 
-    private int applyBatches(List<Answer> answers, List<Runnable> effects) throws IOException {
+    private int applyBatches(long end, List<Answer> answers, List<Runnable> effects)
+            throws IOException {
         int batches = 0;
-        for (BatchRef batch = due(); batch != null && batches < BATCHES_PER_ROUND; batch = due()) {
+        for (BatchRef batch = due(next);
+                batch != null && next < end && batches < BATCHES_PER_ROUND;
+                batch = due(next)) {
             if (!batch.control) {
                 applyBatch(batch, answers, effects);
             }
             next = batch.lastOffset + 1;
             lastEpoch = batch.epoch;
-            bytesSinceSnapshot += batch.bytes;
+            taking.grew(batch.bytes);
             log.applied(batch);
             batches++;
         }
         return batches;
     }
 
-    /// The next batch, if it may be applied.
-    private @Nullable BatchRef due() {
-        BatchRef batch = next < log.committedEnd() ? log.batchWith(next) : null;
+    /// The batch at that offset, if it may be applied.
+    private @Nullable BatchRef due(long offset) {
+        BatchRef batch = offset < log.committedEnd() ? log.batchWith(offset) : null;
         return batch == null
                         || batch.lastOffset >= log.committedEnd()
                         || batch.recordEnd > group.rules.shownBelow(group.journal)
@@ -338,110 +363,12 @@ final class GroupApply {
 
     /// Takes a snapshot if one is due; returns true if it took one.
     boolean snapshotIfDue() {
-        if (unconfirmedSnapshot >= 0 && group.snapshotOffset >= unconfirmedSnapshot) {
-            unconfirmedSnapshot = -1;
-            bodies.snapshotDurable(unconfirmedBytes);
-            machines.snapshotDurable();
-        }
-        LateSnapshot writing = late;
-        if (writing != null) {
-            return writing.isDone() && !keepsFiles() && finish(writing);
-        }
-        if (ended
-                || group.fenced()
-                || group.newer() != null
-                || keepsFiles()
-                || next <= group.snapshotOffset
-                || bytesSinceSnapshot == 0
-                // One that waits for a sync, or for its manifest, is not overtaken by the next one.
-                || (snapshotFailed || unconfirmedSnapshot >= 0)
-                        && group.clock.nanoTime() - snapshotNanos < SNAPSHOT_AGAIN_NANOS) {
-            return false;
-        }
-        Duration age = Duration.ofNanos(group.clock.nanoTime() - snapshotNanos);
-        // A large state is written the less often, so that it never costs more than the log itself.
-        if (bytesSinceSnapshot < Math.max(config.snapshotLogBytes(), 2 * stateBytes)
-                && age.compareTo(config.snapshotInterval()) < 0
-                && !holdsTheJournal()) {
-            return false;
-        }
-        OffsetAndEpoch id = new OffsetAndEpoch(next, lastEpoch);
-        LateSnapshot taken =
-                new LateSnapshot(
-                        id,
-                        lastTimeMs,
-                        entryBytes,
-                        bytesSinceSnapshot,
-                        machines.bodiesNeededFrom());
-        // It grew by what the log brought at most.
-        boolean small = stateBytes + bytesSinceSnapshot < config.snapshotLogBytes() / SMALL;
-        Frozen state = small ? null : machines.frozen();
-        bytesSinceSnapshot = 0;
-        bodyBytesAtSnapshot = machines.bodyBytes();
-        if (state != null) {
-            late = taken;
-            taken.begin(threads, group.name, snapshots, state, wake);
-            return true;
-        }
-        return took(
-                taken, () -> snapshots.writeState(id, lastTimeMs, entryBytes, machines::snapshot));
-    }
-
-    /// Writes a state or finds out how that ended; returns its bytes.
-    private interface Written {
-        long stateBytes() throws IOException;
-    }
-
-    private boolean finish(LateSnapshot written) {
-        late = null;
-        return !ended
-                && !group.fenced()
-                // A leader's snapshot that was taken over meanwhile has more.
-                && written.id.offset() > Math.max(group.snapshotOffset, log.startOffset())
-                && took(written, written::stateBytes);
-    }
-
-    private boolean took(LateSnapshot taken, Written written) {
-        snapshotNanos = group.clock.nanoTime();
-        try {
-            stateBytes = written.stateBytes();
-            bodies.dropBefore(taken.bodiesFrom);
-        } catch (IOException | OutOfMemoryError e) {
-            // Machines only tell their state, so it is sound, and its log is kept: nobody needs to
-            // notice.
-            snapshotFailed = true;
-            bytesSinceSnapshot += taken.logBytes;
-            LOG.warn(
-                    "raft group {}: a snapshot could not be written and is tried again in 30 s: {}",
-                    group.name,
-                    e.toString());
-            return false;
-        } catch (RuntimeException | Error e) {
-            group.fence("making a snapshot", e);
-            return false;
-        }
-        snapshotFailed = false;
-        snapshotNanos = group.clock.nanoTime();
-        unconfirmedSnapshot = taken.id.offset();
-        unconfirmedBytes = taken.entryBytes;
-        snapshotTaken.taken(taken.id, taken.timeMs);
-        return true;
+        return taking.ifDue(ended, next, lastEpoch, lastTimeMs, entryBytes);
     }
 
     /// The node stops. Any thread, after the apply thread.
     void close() {
-        LateSnapshot writing = late;
-        if (writing != null) {
-            writing.end();
-        }
-    }
-
-    /// A quiet group's few entries hold segments that a busy neighbour fills: more of them than its bodies would hold anyway.
-    private boolean holdsTheJournal() {
-        long end = group.journal.end();
-        long snapshot = log.positionBehind(group.snapshotOffset - 1);
-        return end - Math.max(snapshot, log.oldestPosition(end))
-                > Math.max(config.snapshotLogBytes(), bodyBytesAtSnapshot);
+        taking.close();
     }
 
     /// The journal position from which on this group's bodies need it; `otherwise` if they do not, or the group is out of service.
@@ -516,34 +443,14 @@ final class GroupApply {
         return new NeededBodies(range, end, next - 1, letGoAt, bodies);
     }
 
-    /// Names the files beside the latest snapshot, and keeps them for some seconds, as nothing goes that a snapshot names before there is another one.
-    ///
-    /// @return name and bytes of each; null if the snapshot is not the latest
-    /// @throws IOException also if another one is being taken
+    /// See [SnapshotTaking#keepFiles(OffsetAndEpoch)].
     @Nullable Map<String, Long> keepFiles(OffsetAndEpoch snapshot) throws IOException {
-        if (unconfirmedSnapshot >= 0 || late != null) {
-            throw new IOException("another snapshot is being taken");
-        }
-        if (!snapshots.latest().equals(Optional.of(snapshot))) {
-            return null;
-        }
-        keepFiles();
-        return snapshots.sizes(machines.folders());
+        return taking.keepFiles(snapshot);
     }
 
     /// Somebody still reads them. Any thread.
     void keepFiles() {
-        keptUntil = group.clock.nanoTime() + KEPT_NANOS;
-        kept = true;
-    }
-
-    private boolean keepsFiles() {
-        if (kept
-                && (group.clock.nanoTime() - keptUntil >= 0
-                        || bytesSinceSnapshot > MOST_KEPT * config.snapshotLogBytes())) {
-            kept = false;
-        }
-        return kept;
+        taking.keepFiles();
     }
 
     /// Opens one of them, by its name.

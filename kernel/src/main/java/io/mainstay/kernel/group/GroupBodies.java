@@ -2,6 +2,7 @@ package io.mainstay.kernel.group;
 
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
+import io.mainstay.kernel.journal.Unchecked;
 
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
@@ -324,7 +325,7 @@ final class GroupBodies implements Bodies {
         return keptBytes >= FORGET_BYTES || keptBatches >= askAfter;
     }
 
-    /// Nobody will read anything below `address`: its bytes go from memory. It still holds the journal until [#dropBefore].
+    /// What lies below `address` is not read soon: its bytes go from memory. It still holds the journal until [#dropBefore].
     void forgetBefore(long address) {
         keptBytes = 0;
         keptBatches = 0;
@@ -503,9 +504,10 @@ final class GroupBodies implements Bodies {
     }
 
     @Override
-    public boolean copyUnchecked(long address, ByteBuffer target) {
+    public @Nullable Unchecked unchecked(long address, int bytes) {
         return pieceOf(spanOf(address), address) instanceof BodyExtent batch
-                && batch.copyUnchecked(journal, address, target);
+                ? batch.unchecked(journal, address, bytes)
+                : null;
     }
 
     private static @Nullable BodyPiece pieceOf(@Nullable BodySpan span, long address) {

@@ -448,7 +448,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     public void handleLeaderChange(LeaderAndEpoch change) {
         int led = group.leaderTerm;
         boolean leads = change.isLeader(group.nodeId);
-        if (leads) {
+        if (change.leaderId().isPresent()) {
             EngineAccess.withholdCommits(client, this);
         } else {
             EngineAccess.resumeCommits(client, this, group.log.committedEnd());

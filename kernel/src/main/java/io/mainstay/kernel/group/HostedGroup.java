@@ -72,6 +72,11 @@ final class HostedGroup {
         restsUntil = looksAgain ? now : now + Math.min(wait, LONGEST_REST_NANOS);
     }
 
+    /// See [GroupApply#quickRound].
+    boolean applyQuick() {
+        return !served || applier.quickRound();
+    }
+
     /// Apply thread: true once, when the group is [served][LocalGroup#serves] for the first time.
     boolean beginsToServe() {
         if (served || !group.serves()) {

@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -43,7 +41,7 @@ final class LocalGroup implements RaftGroup {
     final List<LeadershipListener> listeners = new CopyOnWriteArrayList<>();
     final AtomicLong bytesUnderWay = new AtomicLong();
     final long snapshotLogBytes;
-    private final long maxBytesUnderWay;
+    private final Refusals refusals;
     final HoldRules rules;
     private final GroupCommit commit;
     private final Wake driver;
@@ -104,24 +102,7 @@ final class LocalGroup implements RaftGroup {
     /// How often the group was rebuilt. Written by the driver.
     volatile long rebuilds;
 
-    /// Goes on over rebuilds.
-    private final Bodies current =
-            new Bodies() {
-                @Override
-                public @Nullable ByteBuffer cached(long address, int bytes) {
-                    return bodies.cached(address, bytes);
-                }
-
-                @Override
-                public ByteBuffer read(long address, int bytes) throws IOException {
-                    return bodies.read(address, bytes);
-                }
-
-                @Override
-                public boolean copyUnchecked(long address, ByteBuffer target) {
-                    return bodies.copyUnchecked(address, target);
-                }
-            };
+    private final Bodies current = new PresentBodies(() -> bodies);
 
     private final ApplyTasks applyTasks = new ApplyTasks(this::guarded);
 
@@ -145,7 +126,7 @@ final class LocalGroup implements RaftGroup {
         this.name = info.name();
         this.nodeId = nodeId;
         this.snapshotLogBytes = config.snapshotLogBytes();
-        this.maxBytesUnderWay = config.maxBytesUnderWay();
+        this.refusals = new Refusals(this, config.maxBytesUnderWay());
         this.journal = journal;
         this.log = log;
         this.bodies = bodies;
@@ -155,7 +136,7 @@ final class LocalGroup implements RaftGroup {
         this.commit = commit;
         this.driver = driver;
         this.apply = apply;
-        this.submissions = new Submissions(this, outbox, maxBytesUnderWay, incarnation);
+        this.submissions = new Submissions(this, outbox, config.maxBytesUnderWay(), incarnation);
     }
 
     @Override
@@ -207,7 +188,7 @@ final class LocalGroup implements RaftGroup {
             propose(proposal, freeing);
             return;
         }
-        Outcome.Refused refused = refusalHere(proposal);
+        Outcome.Refused refused = refusals.here(proposal);
         if (refused != null) {
             proposal.completion().completed(refused);
             return;
@@ -241,64 +222,15 @@ final class LocalGroup implements RaftGroup {
         wakeDriver();
     }
 
-    /// Why this member has nothing to do with a proposal, whoever leads; null if it has.
-    private Outcome.@Nullable Refused refusalHere(Proposal proposal) {
-        if (journal.failed()) {
-            return new Outcome.Refused(
-                    Reason.JOURNAL_FAILED,
-                    "this node's journal failed and takes nothing until the node is restarted");
-        }
-        if (fenced() || stopping) {
-            return unavailable();
-        }
-        NewerFormatException unread = newer;
-        if (unread != null) {
-            return new Outcome.Refused(
-                    Reason.UNAVAILABLE,
-                    "raft group " + name + " waits for a later release: " + unread.getMessage());
-        }
-        if (proposal.level() > writtenLevel.getAsInt()) {
-            return new Outcome.Refused(
-                    Reason.UNAVAILABLE,
-                    "this needs format level "
-                            + proposal.level()
-                            + ", which not all nodes of the cluster may know yet: when all run this release, 'mainstay cluster finalize' ends the upgrade");
-        }
-        return null;
-    }
-
-    /// Why this member does not append a proposal; null if it does.
+    /// See [Refusals#of].
     Outcome.@Nullable Refused refusal(Proposal proposal, boolean freeing) {
-        Outcome.Refused here = refusalHere(proposal);
-        if (here != null) {
-            return here;
-        }
-        if (!freeing && journal.full()) {
-            return new Outcome.Refused(
-                    Reason.DISK_FULL,
-                    "the disk is below its watermark (disk.watermark-bytes): only what frees space is taken");
-        }
-        if (!leads()) {
-            return notLeader();
-        }
-        if (!freeing && bytesUnderWay.get() + proposal.bytes() > maxBytesUnderWay) {
-            return new Outcome.Refused(
-                    Reason.OVERLOADED,
-                    "raft group "
-                            + name
-                            + " has "
-                            + bytesUnderWay.get()
-                            + " bytes of commands under way, at most "
-                            + maxBytesUnderWay
-                            + " are taken");
-        }
-        return null;
+        return refusals.of(proposal, freeing);
     }
 
     @Override
     public void awaitReadable(Runnable ready, Consumer<Outcome> failed) {
         if (fenced() || stopping) {
-            failed.accept(unavailable());
+            failed.accept(refusals.unavailable());
             return;
         }
         long deadline = clock.nanoTime() + ReadIndex.TIMEOUT_NANOS;
@@ -333,22 +265,6 @@ final class LocalGroup implements RaftGroup {
         return announcedTerm == led ? led : -1;
     }
 
-    private Outcome.Refused unavailable() {
-        return new Outcome.Refused(
-                Reason.UNAVAILABLE,
-                "raft group " + name + (fenced() ? " is fenced" : " is stopping"));
-    }
-
-    private Outcome.Refused notLeader() {
-        return new Outcome.Refused(
-                Reason.NOT_LEADER,
-                leaderTerm >= 0
-                        ? "raft group "
-                                + name
-                                + " is applying its log and takes commands after that"
-                        : "raft group " + name + " is led by node " + leader);
-    }
-
     /// Runs `task` on the apply thread once `offset` is applied, or `failed` if that will not happen in this process.
     void whenApplied(long offset, Runnable task, Consumer<String> failed) {
         applyTasks.add(offset, task, failed);
@@ -359,6 +275,10 @@ final class LocalGroup implements RaftGroup {
         if (fenced()) {
             wakeDriver();
         }
+    }
+
+    boolean hasApplyTasks() {
+        return !applyTasks.isEmpty();
     }
 
     /// Apply thread: runs what has become due.

@@ -92,6 +92,20 @@ final class Machines {
         return bodies;
     }
 
+    /// See [StateMachine#isQuick], of all commands of an entry.
+    boolean isQuick(ByteBuffer entry) {
+        for (int left = Entry.begin(entry); left > 0; left--) {
+            int length = entry.getInt();
+            StateMachine<?, ?> machine = byNumber.get((int) entry.get());
+            int at = entry.position() + 1;
+            if (machine == null || !machine.isQuick(entry.slice(at, length))) {
+                return false;
+            }
+            entry.position(at + length);
+        }
+        return true;
+    }
+
     /// An entry is applied as a whole or not at all: a later command must not be the first to say that it cannot be read.
     private static void readable(ByteBuffer entry, int count) {
         int at = entry.position();
@@ -122,6 +136,15 @@ final class Machines {
         long lowest = Long.MAX_VALUE;
         for (StateMachine<?, ?> machine : byNumber.values()) {
             lowest = Math.min(lowest, machine.bodiesNeededFrom());
+        }
+        return lowest;
+    }
+
+    /// See [StateMachine#bodiesWantedFrom], of any machine.
+    long bodiesWantedFrom(long end) {
+        long lowest = Long.MAX_VALUE;
+        for (StateMachine<?, ?> machine : byNumber.values()) {
+            lowest = Math.min(lowest, machine.bodiesWantedFrom(end));
         }
         return lowest;
     }

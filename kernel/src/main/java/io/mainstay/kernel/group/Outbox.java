@@ -54,6 +54,7 @@ final class Outbox {
     /// Sends what needs nothing that is not synced; returns true if a node was not reachable.
     boolean release() {
         boolean down = false;
+        int before = held.size();
         long synced = journal.synced();
         for (Message first = held.peek();
                 first != null && first.need <= synced;
@@ -65,6 +66,11 @@ final class Outbox {
                 down = true;
                 first.unreachable.run();
             }
+        }
+        Carrier carrier = link.carrier();
+        if (carrier != null && held.size() != before) {
+            // Other nodes work on it while this one syncs.
+            carrier.flush();
         }
         return down;
     }

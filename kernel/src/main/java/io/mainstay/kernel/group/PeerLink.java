@@ -43,6 +43,11 @@ public interface PeerLink {
         return List.of();
     }
 
+    /// Where the driver is to run; null: on a thread of its own.
+    default @Nullable Carrier carrier() {
+        return null;
+    }
+
     /// For what is large.
     default BulkLink bulk() {
         return BulkLink.NONE;

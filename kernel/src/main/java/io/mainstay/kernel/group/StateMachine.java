@@ -29,6 +29,13 @@ public interface StateMachine<C, R> {
         return decode(version, command);
     }
 
+    /// Whether a command takes no longer than its bytes suggest, whatever the state is, and so does [#publish] after it. Then the thread that other nodes wait for may apply it.
+    ///
+    /// @param command not decoded; its position stays
+    default boolean isQuick(ByteBuffer command) {
+        return false;
+    }
+
     /// Whether bytes of the command may be asked of [Bodies] later.
     default boolean holdsBody(C command) {
         return false;
@@ -37,6 +44,13 @@ public interface StateMachine<C, R> {
     /// The lowest address that may still be asked of [Bodies]; `Long.MAX_VALUE` if none.
     default long bodiesNeededFrom() {
         return Long.MAX_VALUE;
+    }
+
+    /// The lowest address that is worth its place in the heap; what lies below is read from the journal.
+    ///
+    /// @param end behind the last entry that was applied
+    default long bodiesWantedFrom(long end) {
+        return bodiesNeededFrom();
     }
 
     /// Names each body that may still be asked of [Bodies] and begins at or above `from` and below `to`; in any order, the same one more than once if

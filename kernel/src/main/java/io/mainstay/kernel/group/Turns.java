@@ -41,7 +41,7 @@ final class Turns {
     /// each turn.
     private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
-    /// The same while commands wait for others.
+    /// The same for commands that wait for others.
     private static final long EXACT_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private final Platform platform;
@@ -67,6 +67,9 @@ final class Turns {
     /// A lone voter's driver has nothing to do after most syncs, and each wake-up costs as much as the work itself.
     private volatile boolean driverWaitsForSync;
 
+    /// Whether more than the outbox does. Of whoever has the driver's turn.
+    private boolean groupsWaitForSync;
+
     /// Grows with each sync that is not quick and falls with each that is, between 0 and [#MOST_SLOW]. Not what they take together: on a busy machine a thread waits for the processor now
     /// and then, and a second one to wake up would wait for it, too.
     private volatile int slowSyncs;
@@ -74,11 +77,16 @@ final class Turns {
     /// When the driver thread turns by itself, if nobody wakes it.
     private volatile long driverDueAt;
 
-    /// When the last turn of the driver wants the next one. Of whoever has the turn.
+    /// When the raft groups want their next turn. Of whoever has the turn.
     private long nextTurnAt;
 
-    /// Whether commands waited for others after that turn. Likewise.
+    /// Whether commands waited for others after the last turn, and until when. Likewise.
     private boolean gathers;
+
+    private long commitAt;
+
+    /// When a guest comes again for such commands: its own timer wakes nobody as long as they are enough before. Likewise.
+    private long guestDueAt;
 
     /// @param hosted groups with a member here; more may come
     /// @param served runs when one of them is served for the first time
@@ -131,7 +139,14 @@ final class Turns {
     }
 
     void start() {
-        platform.threads().start("mainstay-driver", () -> run(driver, this::driveAgain));
+        Runnable driving = () -> run(driver, this::driveAgain);
+        Carrier carrier = wiring.link().carrier();
+        if (carrier == null) {
+            platform.threads().start("mainstay-driver", driving);
+        } else {
+            driver.waitAt(carrier);
+            carrier.lend(driving);
+        }
         platform.threads().start("mainstay-sync", () -> run(sync, this::syncOn));
         platform.threads().start("mainstay-apply", () -> run(apply, this::applyAll));
         journal.prepareBeside(spares::wake);
@@ -164,16 +179,22 @@ final class Turns {
 
     long driveAgain() {
         driveOn();
-        driverDueAt = nextTurnAt;
-        return nextTurnAt - platform.clock().nanoTime();
+        driverDueAt = nobodyCommits() && commitAt - nextTurnAt < 0 ? commitAt : nextTurnAt;
+        return driverDueAt - platform.clock().nanoTime();
+    }
+
+    /// Commands wait, and no guest comes when their time is over.
+    private boolean nobodyCommits() {
+        return gathers && Math.abs(commitAt - guestDueAt) > EXACT_NANOS;
     }
 
     /// A turn of the driver on a thread that proposed something, see [RaftGroup#proposeInTurns].
     private void driveAsGuest() {
         try {
-            if (driveOn() <= 0) {
+            long wait = driveOn();
+            if (wait <= 0) {
                 driver.wake();
-            } else if (nextTurnAt - driverDueAt < (gathers ? -EXACT_NANOS : -LATE_NANOS)) {
+            } else if (!keepsTimeOfCommit() || nextTurnAt - driverDueAt < -LATE_NANOS) {
                 driver.wakeThread();
             }
         } catch (RuntimeException | Error e) {
@@ -182,22 +203,46 @@ final class Turns {
         }
     }
 
+    /// Sees to it that somebody comes when commands have waited long enough; false if the driver thread has to be told.
+    private boolean keepsTimeOfCommit() {
+        if (!gathers) {
+            driver.guestStaysAway();
+        } else if (nobodyCommits()) {
+            if (!driver.guestComesAgain(commitAt - platform.clock().nanoTime())) {
+                return commitAt - driverDueAt >= -EXACT_NANOS;
+            }
+            guestDueAt = commitAt;
+        }
+        return true;
+    }
+
     /// The driver's turn: what it wrote it syncs and applies as well, as long as that is little and quickly done. To wake two threads for a few
     /// messages costs more than they do.
     ///
-    /// Where other nodes wait for its answers it only syncs, for which most of them wait anyway: a command may take seconds to apply.
+    /// Where other nodes wait for its answers it syncs, for which most of them wait anyway, and applies only what is known to be quick: other commands may take seconds.
     long driveOn() {
         long wait = drive();
-        // Before the sync, which takes its time: both kinds of turns must mean the same moment.
-        nextTurnAt = platform.clock().nanoTime() + wait;
         boolean few = isLittle() && slowSyncs <= MOST_SLOW / 2;
-        if (!few || !sync.here(this::syncJournal)) {
+        if (!few || !sync.here(this::syncAndRelease)) {
             sync.pass();
         }
-        if (!few || !wiring.alone() || !apply.here(this::applyFew)) {
+        if (!few || !apply.here(wiring.alone() ? this::applyFew : this::applyQuick)) {
             apply.pass();
         }
         return wait;
+    }
+
+    /// A sync of the driver's own. What it held for other nodes leaves at once, and takes no further turn.
+    private void syncAndRelease() {
+        driverWaitsForSync = groupsWaitForSync;
+        syncJournal();
+        if (outbox.isHolding() && outbox.release()) {
+            stirAll();
+            driver.wake();
+        }
+        if (outbox.isHolding()) {
+            driverWaitsForSync = true;
+        }
     }
 
     long drive() {
@@ -230,23 +275,29 @@ final class Turns {
         if (unreachable) {
             stirAll();
         }
-        driverWaitsForSync =
-                outbox.isHolding() || relocator.waitsForSync() || any(GroupEngine::waitsForSync);
+        groupsWaitForSync = relocator.waitsForSync() || any(GroupEngine::waitsForSync);
+        driverWaitsForSync = groupsWaitForSync || outbox.isHolding();
         long untilSync = pace.turn(driverWaitsForSync || any(GroupEngine::wantsSync));
         if (untilSync <= 0) {
             sync.mark();
         } else {
             wait = Math.min(wait, untilSync);
         }
+        // A node that was not reachable is an answer for the engine. A sync may have looked before
+        // it was said that somebody waits for it.
+        boolean again = unreachable || driverWaitsForSync && journal.synced() > syncedBefore;
+        return plan(again ? 0 : Math.max(0, wait));
+    }
+
+    /// @param wait nanoseconds until the raft groups want their next turn
+    /// @return until that or the next commit
+    private long plan(long wait) {
         long untilCommit = commits.untilDue();
+        long now = platform.clock().nanoTime();
+        nextTurnAt = now + wait;
         gathers = untilCommit != Long.MAX_VALUE;
-        wait = Math.clamp(untilCommit, 0, Math.max(0, wait));
-        if (driverWaitsForSync && journal.synced() > syncedBefore) {
-            // That sync may have looked before it was said that somebody waits for it.
-            return 0;
-        }
-        // A node that was not reachable is an answer for the engine: it is polled again at once.
-        return unreachable ? 0 : wait;
+        commitAt = gathers ? now + untilCommit : now;
+        return Math.clamp(untilCommit, 0, wait);
     }
 
     private void stirAll() {
@@ -284,7 +335,9 @@ final class Turns {
             if (!journal.failed() && journal.sync() > before) {
                 boolean quick = platform.clock().nanoTime() - start <= QUICK_SYNC_NANOS;
                 slowSyncs = Math.clamp(slowSyncs + (quick ? -1 : 1), 0, MOST_SLOW);
-                apply.mark();
+                if (hasCommitted()) {
+                    apply.mark();
+                }
                 if (driverWaitsForSync) {
                     driver.wake();
                 }
@@ -296,11 +349,31 @@ final class Turns {
         return IDLE_NANOS;
     }
 
+    /// What a leader has synced is not committed yet as a rule: the driver tells when it is.
+    private boolean hasCommitted() {
+        for (HostedGroup member : hosted) {
+            if (member.group().log.committedEnd() > member.group().applied + 1) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// Leaves snapshots and old segments to the apply thread, which looks after them once a second.
     private void applyFew() {
         boolean more = false;
         for (HostedGroup member : hosted) {
             more |= applyRound(member);
+        }
+        if (more) {
+            apply.wake();
+        }
+    }
+
+    private void applyQuick() {
+        boolean more = false;
+        for (HostedGroup member : hosted) {
+            more |= member.applyQuick();
         }
         if (more) {
             apply.wake();

@@ -4,7 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -41,10 +43,14 @@ final class Wake {
     private BooleanSupplier welcome = () -> false;
     private Runnable guestWork = () -> {};
 
+    /// Where the thread waits, if it has frames to carry meanwhile.
+    private volatile @Nullable Carrier carrier;
+
     /// Does the thread's work in turns of its own.
     private final class Guest implements Runnable {
         private final Executor endOfTurn;
         private boolean noted;
+        private @Nullable Future<?> timer;
 
         Guest(Executor endOfTurn) {
             this.endOfTurn = endOfTurn;
@@ -74,8 +80,38 @@ final class Wake {
         @Override
         public void run() {
             noted = false;
+            work();
+        }
+
+        private void work() {
             if (!here(guestWork)) {
                 pass();
+            }
+        }
+
+        boolean comesAgain(long nanos) {
+            staysAway();
+            if (!(endOfTurn instanceof ScheduledExecutorService timers)) {
+                return false;
+            }
+            try {
+                timer = timers.schedule(this::timeIsOver, nanos, TimeUnit.NANOSECONDS);
+                return true;
+            } catch (RejectedExecutionException ending) {
+                return false;
+            }
+        }
+
+        private void timeIsOver() {
+            timer = null;
+            state.compareAndSet(RESTS, PROMISED);
+            work();
+        }
+
+        void staysAway() {
+            if (timer != null) {
+                timer.cancel(false);
+                timer = null;
             }
         }
     }
@@ -96,6 +132,25 @@ final class Wake {
         if (guests.get() == null) {
             guests.set(new Guest(endOfTurn));
         }
+    }
+
+    /// The calling guest has another turn after so long, in place of one that it wanted before; false if it has no timers.
+    boolean guestComesAgain(long nanos) {
+        Guest guest = guests.get();
+        return guest != null && guest.comesAgain(nanos);
+    }
+
+    /// The reverse of [#guestComesAgain].
+    void guestStaysAway() {
+        Guest guest = guests.get();
+        if (guest != null) {
+            guest.staysAway();
+        }
+    }
+
+    /// The thread waits there; before it begins.
+    void waitAt(Carrier frames) {
+        carrier = frames;
     }
 
     /// The thread's own first call.
@@ -132,7 +187,16 @@ final class Wake {
 
     private void unpark() {
         if (waits) {
+            rouse();
+        }
+    }
+
+    private void rouse() {
+        Carrier frames = carrier;
+        if (frames == null) {
             LockSupport.unpark(thread);
+        } else {
+            frames.rouse();
         }
     }
 
@@ -174,8 +238,12 @@ final class Wake {
     /// Waits until woken, at most `nanos`. What a guest has promised is left to it.
     void await(long nanos) {
         waits = true;
-        if (state.get() != AWAKE && nanos > 0) {
-            LockSupport.parkNanos(this, nanos);
+        long most = state.get() == AWAKE ? 0 : nanos;
+        Carrier frames = carrier;
+        if (frames != null) {
+            frames.carry(most);
+        } else if (most > 0) {
+            LockSupport.parkNanos(this, most);
         }
         waits = false;
         state.set(RESTS);
@@ -201,7 +269,7 @@ final class Wake {
     boolean stop() {
         stopping = true;
         state.set(AWAKE);
-        LockSupport.unpark(thread);
+        rouse();
         try {
             return ended.await(10, TimeUnit.SECONDS);
         } catch (InterruptedException e) {

@@ -53,14 +53,13 @@ public interface Journal extends AutoCloseable {
     /// @throws DamagedJournalException if the bytes are not what was written: never serves them
     void read(long recordEnd, ByteBuffer target) throws IOException;
 
-    /// Reads a part of a record's payload and checks nothing: for bytes that have a checksum of their own. Any thread.
+    /// A part of a record's payload. Any thread.
     ///
     /// @param payloadBytes of the whole record, which ends at `recordEnd`
-    /// @param from the first byte of the payload that is wanted; `target` says how many
-    /// @return false if the record is gone, or this journal reads whole ones only: `target` holds anything then
-    default boolean readPart(long recordEnd, int payloadBytes, int from, ByteBuffer target)
-            throws IOException {
-        return false;
+    /// @param from the first byte of the payload that is wanted
+    /// @return null if the record is gone, or this journal reads whole ones only
+    default @Nullable Unchecked part(long recordEnd, int payloadBytes, int from, int bytes) {
+        return null;
     }
 
     /// Says that `group` needs nothing before `position` any more; segments that no group needs are recycled.

@@ -486,16 +486,11 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
-    public boolean readPart(long recordEnd, int payloadBytes, int from, ByteBuffer target)
-            throws IOException {
+    public @Nullable Unchecked part(long recordEnd, int payloadBytes, int from, int bytes) {
         long start = recordEnd - RecordFormat.recordBytes(payloadBytes);
         Segment segment = segments.get(start / segmentBytes);
-        if (segment == null) {
-            return false;
-        }
-        segment.file().read(target, start % segmentBytes + RecordFormat.HEADER_BYTES + from);
-        // Its file may have begun another life meanwhile.
-        return !target.hasRemaining() && segments.containsKey(segment.sequence());
+        long at = start % segmentBytes + RecordFormat.HEADER_BYTES + from;
+        return segment == null ? null : new SegmentPart(segments, segment, at, bytes);
     }
 
     @Override

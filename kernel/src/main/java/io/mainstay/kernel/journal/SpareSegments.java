@@ -34,7 +34,7 @@ final class SpareSegments {
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(128 << 10).asReadOnlyBuffer();
 
     /// Of one sync, as a rule: from there on files are not filled.
-    private static final long LARGE_SYNC_BYTES = 128L << 10;
+    private static final long LARGE_SYNC_BYTES = 64L << 10;
 
     /// How many syncs make the rule.
     private static final int SYNCS = 16;

@@ -23,7 +23,7 @@ final class IncomingPeer extends SimpleChannelInboundHandler<ByteBuf> {
     private final TcpPeerLink link;
     private final PeerLimits limits;
     private final RefusedCallers refused;
-    private @Nullable Hello hello;
+    private volatile @Nullable Hello hello;
 
     /// Set with `hello`.
     private @Nullable LaneEnd end;
@@ -73,13 +73,12 @@ final class IncomingPeer extends SimpleChannelInboundHandler<ByteBuf> {
                     .addListener(ChannelFutureListener.CLOSE);
             return;
         }
-        hello = caller;
         end = link.end(lane);
+        hello = caller;
         Framing.trust(
                 context.pipeline(),
                 lane == Lane.JOIN ? JoinCall.MAX_REQUEST_BYTES : limits.frameBytes());
         link.greeted(lane, caller.from(), context.channel());
-        context.writeAndFlush(link.hello(lane, caller.from()).encode());
     }
 
     /// Who does not read the answers is not asked for more questions.
@@ -96,7 +95,7 @@ final class IncomingPeer extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    /// Who is no peer any more is not listened to.
+    /// Who is no peer any more is not listened to. Any thread.
     void recheck(ChannelHandlerContext context) {
         Hello caller = hello;
         if (caller != null

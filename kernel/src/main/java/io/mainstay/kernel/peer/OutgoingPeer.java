@@ -108,7 +108,12 @@ final class OutgoingPeer {
         return true;
     }
 
-    void connect() {
+    /// Any thread.
+    void begin() {
+        loop.execute(this::connect);
+    }
+
+    private void connect() {
         if (closed) {
             return;
         }

@@ -2,6 +2,7 @@ package io.mainstay.kernel.peer;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.BulkLink;
+import io.mainstay.kernel.group.Carrier;
 import io.mainstay.kernel.group.MessageVersions;
 import io.mainstay.kernel.group.PeerLink;
 import io.mainstay.platform.Threads;
@@ -32,7 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// What connects the nodes of a cluster: frames over TCP on one event loop, see [Framing]; the first frame of each side is a [Hello].
+/// What connects the nodes of a cluster: frames over TCP on two event loops, one of them for the raft groups ([RaftLoop]), see [Framing]; the first frame of each side is a [Hello].
 ///
 /// ```
 /// link = new TcpPeerLink(threads)      nothing happens yet
@@ -53,6 +54,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     private final PeerLimits limits;
     private final EventLoopGroup loops;
     private final EventLoop loop;
+    private final RaftLoop raftLoop;
     private final ChannelGroup incoming;
     private final RefusedCallers refused;
     private final RaftLane raft = new RaftLane();
@@ -94,6 +96,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
                         (Executor) body -> threads.start("mainstay-peer", body),
                         Transport.events());
         this.loop = loops.next();
+        this.raftLoop = new RaftLoop(threads);
         this.incoming = new DefaultChannelGroup(loop);
         this.refused = new RefusedCallers(loop);
         this.calls = new CallLane(Lane.CALLS, this, loop, limits);
@@ -120,7 +123,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     private void call(Peer peer) {
-        peer.lanes.values().forEach(lane -> loop.execute(lane::connect));
+        peer.lanes.values().forEach(OutgoingPeer::begin);
     }
 
     /// Listens, and no more where it did before.
@@ -170,16 +173,18 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
             return;
         }
         incoming.add(channel);
-        channel.pipeline()
-                .addLast(
-                        new IdleStateHandler(
-                                IDLE * limits.silence().toMillis(), 0, 0, TimeUnit.MILLISECONDS));
+        channel.pipeline().addLast(silence());
         Security secured = security;
         if (secured != null) {
             channel.pipeline().addLast(secured.called(channel, limits));
         }
         Framing.begin(channel.pipeline());
         channel.pipeline().addLast(new IncomingPeer(this, limits, refused));
+    }
+
+    private IdleStateHandler silence() {
+        return new IdleStateHandler(
+                IDLE * limits.silence().toMillis(), 0, 0, TimeUnit.MILLISECONDS);
     }
 
     /// Says who the other nodes are and where; connections to them are opened, once this node [knows][#begin] who it is, and kept open. May be called again at any time with all of them: who is
@@ -212,7 +217,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         for (Channel channel : incoming) {
             ChannelHandlerContext context = channel.pipeline().context(IncomingPeer.class);
             if (context != null) {
-                loop.execute(() -> ((IncomingPeer) context.handler()).recheck(context));
+                ((IncomingPeer) context.handler()).recheck(context);
             }
         }
     }
@@ -227,7 +232,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
                             id,
                             address,
                             to -> hello(lane, to),
-                            loop,
+                            lane == Lane.RAFT ? raftLoop.events() : loop,
                             () -> security,
                             threads,
                             names,
@@ -353,12 +358,35 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         return Security.objection(channel, own.cluster, caller.from());
     }
 
-    /// A caller was accepted; what its raft groups ask is answered on this connection from here on.
+    /// A caller was accepted, and is told so; what its raft groups ask is answered on this connection from here on.
     void greeted(Lane lane, int node, Channel channel) {
-        if (lane == Lane.RAFT) {
+        if (lane != Lane.RAFT) {
+            channel.writeAndFlush(hello(lane, node).encode());
+            return;
+        }
+        // The caller says nothing before it has the answer, so nothing is under way while the
+        // connection changes its thread.
+        channel.pipeline().remove(IdleStateHandler.class);
+        channel.deregister()
+                .addListener(
+                        _ ->
+                                raftLoop.events()
+                                        .register(channel)
+                                        .addListener(_ -> moved(node, channel)));
+    }
+
+    private void moved(int node, Channel channel) {
+        if (channel.isActive()) {
+            channel.pipeline().addFirst(silence());
+            channel.writeAndFlush(hello(Lane.RAFT, node).encode());
             asking.put(node, channel);
             channel.closeFuture().addListener(closed -> asking.remove(node, channel));
         }
+    }
+
+    @Override
+    public Carrier carrier() {
+        return raftLoop;
     }
 
     /// Ends all connections and the event loop. Idempotent.
@@ -371,7 +399,9 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         if (listening != null) {
             listening.close().awaitUninterruptibly();
         }
-        incoming.close().awaitUninterruptibly();
+        // The driver may hang in a disk, with the connections of its lane.
+        incoming.close().awaitUninterruptibly(limits.silence().toMillis());
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        raftLoop.close();
     }
 }

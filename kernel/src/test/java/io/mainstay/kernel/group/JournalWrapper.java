@@ -3,6 +3,9 @@ package io.mainstay.kernel.group;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.kernel.journal.RecordType;
+import io.mainstay.kernel.journal.Unchecked;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,9 +57,8 @@ class JournalWrapper implements Journal {
     }
 
     @Override
-    public boolean readPart(long recordEnd, int payloadBytes, int from, ByteBuffer target)
-            throws IOException {
-        return journal.readPart(recordEnd, payloadBytes, from, target);
+    public @Nullable Unchecked part(long recordEnd, int payloadBytes, int from, int bytes) {
+        return journal.part(recordEnd, payloadBytes, from, bytes);
     }
 
     @Override

@@ -41,6 +41,11 @@ public final class LedgerWorkload implements Workload {
         }
 
         @Override
+        public boolean isQuick(ByteBuffer command) {
+            return command.getLong(command.position()) % 4 != 0;
+        }
+
+        @Override
         public Applied<Long> apply(long offset, long timeMs, Long command) {
             SimChecker.require(
                     timeMs >= lastTimeMs, "leader time went back by %d ms", lastTimeMs - timeMs);

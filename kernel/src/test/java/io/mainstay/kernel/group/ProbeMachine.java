@@ -28,6 +28,12 @@ final class ProbeMachine implements StateMachine<Long, Long> {
         return command.getLong();
     }
 
+    /// All but negative ones.
+    @Override
+    public boolean isQuick(ByteBuffer command) {
+        return command.getLong(command.position()) >= 0;
+    }
+
     @Override
     public Applied<Long> apply(long offset, long timeMs, Long command) {
         if (command == Long.MIN_VALUE) {

@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.journal.Unchecked;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -131,12 +133,17 @@ final class Shelf implements StateMachine<Shelf.Command, Long> {
         int copied = 0;
         for (Item item : items.values()) {
             ByteBuffer copy = ByteBuffer.allocate(item.bytes);
-            if (bodies.copyUnchecked(item.address, copy)) {
+            if (copies(bodies, item, copy)) {
                 SimChecker.require(crc(copy.flip()) == item.crc, "wrong bytes at %d", item.address);
                 copied++;
             }
         }
         return copied;
+    }
+
+    private static boolean copies(Bodies bodies, Item item, ByteBuffer target) {
+        Unchecked stored = bodies.unchecked(item.address, item.bytes);
+        return stored != null && stored.copyTo(target);
     }
 
     boolean has(long number) {
@@ -158,8 +165,7 @@ final class Shelf implements StateMachine<Shelf.Command, Long> {
                                 number);
                         ByteBuffer copy = ByteBuffer.allocate(item.bytes);
                         SimChecker.require(
-                                !bodies.copyUnchecked(item.address, copy)
-                                        || copy.flip().equals(body),
+                                !copies(bodies, item, copy) || copy.flip().equals(body),
                                 "%s: the copy of body %d is something else",
                                 where,
                                 number);

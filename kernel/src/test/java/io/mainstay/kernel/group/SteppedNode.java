@@ -37,6 +37,9 @@ final class SteppedNode {
     /// The highest format level that the machines of the next process know.
     int readsLevel = FormatLevel.NEWEST;
 
+    /// Whether its threads behave as if no other node waited for it.
+    boolean alone = true;
+
     SteppedNode() throws IOException {
         this(new SimDisk(64 << 20), new JournalConfig(64 << 10, 0), 5);
     }
@@ -184,6 +187,11 @@ final class SteppedNode {
     private final class Wiring extends GroupWiring {
         Wiring() {
             super(PeerLink.NONE);
+        }
+
+        @Override
+        boolean alone() {
+            return alone;
         }
 
         /// Small, so that bodies are read from the journal and where they lie is packed.

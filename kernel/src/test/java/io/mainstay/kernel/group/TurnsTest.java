@@ -2,6 +2,8 @@ package io.mainstay.kernel.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.embedded.EmbeddedChannel;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -9,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 
 /// What a lone change costs: whose turns it takes.
 class TurnsTest {
@@ -47,5 +50,72 @@ class TurnsTest {
             assertThat(answered).isEqualTo(i);
             assertThat(turns.driver.taken()).isFalse();
         }
+    }
+
+    @Test
+    void aDriverThatOthersWaitForAppliesOnlyWhatIsQuick() {
+        Turns turns = node.groups.turns;
+        node.alone = false;
+        turns.apply.taken();
+        var quick = node.propose(1, 1);
+        turns.driveOn();
+        assertThat(quick).isCompletedWithValueMatching(Outcome.Applied.class::isInstance);
+        assertThat(turns.apply.taken()).isFalse();
+
+        var slow = node.propose(1, -1);
+        turns.driveOn();
+        var behind = node.propose(1, 2);
+        turns.driveOn();
+        assertThat(slow).isNotDone();
+        assertThat(behind).isNotDone();
+        assertThat(turns.apply.taken()).isTrue();
+        turns.applyAll();
+        assertThat(behind).isCompletedWithValueMatching(Outcome.Applied.class::isInstance);
+    }
+
+    @Test
+    void aThreadWithTimersKeepsTheTimeOfItsCommit() {
+        Turns turns = node.groups.turns;
+        EmbeddedChannel channel = new EmbeddedChannel();
+        channel.freezeTime();
+        turns.driver.inTurn(turns::driveAgain);
+        turns.driver.taken();
+        turns.driver.invite(channel.eventLoop());
+        for (int i = 0; i < 10; i++) {
+            turns.commits.join(16, 100, this::propose);
+            channel.runPendingTasks();
+        }
+        assertThat(answered).isEqualTo(10);
+        turns.driver.taken();
+
+        turns.commits.join(1, 100, this::propose);
+        channel.runPendingTasks();
+        assertThat(answered).isEqualTo(10);
+        assertThat(turns.driver.taken()).isFalse();
+        assertThat(turns.driver.inTurn(turns::driveAgain))
+                .isGreaterThan(RaftGroups.USUAL_COMMIT_DELAY.toNanos());
+
+        node.clock.advance(RaftGroups.USUAL_COMMIT_DELAY);
+        channel.advanceTimeBy(RaftGroups.USUAL_COMMIT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+        channel.runPendingTasks();
+        assertThat(answered).isEqualTo(11);
+    }
+
+    @Test
+    void forAThreadWithoutTimersTheDriverThreadKeepsIt() {
+        Turns turns = node.groups.turns;
+        turns.driver.inTurn(turns::driveAgain);
+        turns.driver.taken();
+        turns.driver.invite(endOfTurn::add);
+        for (int i = 0; i < 10; i++) {
+            turns.commits.join(16, 100, this::propose);
+            endOfTurn.remove().run();
+        }
+        turns.commits.join(1, 100, this::propose);
+        endOfTurn.remove().run();
+        assertThat(answered).isEqualTo(10);
+        assertThat(turns.driver.taken()).isTrue();
+        assertThat(turns.driver.inTurn(turns::driveAgain))
+                .isEqualTo(RaftGroups.USUAL_COMMIT_DELAY.toNanos());
     }
 }

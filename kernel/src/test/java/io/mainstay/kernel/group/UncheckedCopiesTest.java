@@ -58,7 +58,6 @@ class UncheckedCopiesTest {
         put(1);
         put(1);
         node.settle();
-        assertThat(copied()).as("in memory").isEqualTo(2);
         pushOut();
         assertThat(copied()).isEqualTo(1);
         assertThat(node.shelves.get(GROUP).unreadable(node.groups.group(GROUP).bodies())).isZero();

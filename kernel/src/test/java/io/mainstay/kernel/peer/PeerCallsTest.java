@@ -259,4 +259,24 @@ class PeerCallsTest {
             assertThatThrownBy(stream::read).hasMessageContaining("node 3 cannot be reached");
         }
     }
+
+    @Test
+    void aDriverThatHangsHoldsUpNoCall() throws Exception {
+        two.calls().serve(CallKind.PROBE, (_, asked) -> CompletableFuture.completedFuture(asked));
+        CompletableFuture<Void> hangs = new CompletableFuture<>();
+        CompletableFuture<Void> goesOn = new CompletableFuture<>();
+        two.carrier()
+                .lend(
+                        () -> {
+                            hangs.complete(null);
+                            goesOn.join();
+                        });
+        try {
+            hangs.get(60, TimeUnit.SECONDS);
+            assertThat(text(first(one.calls(), "anybody?"))).isEqualTo("anybody?");
+        } finally {
+            goesOn.complete(null);
+        }
+        await().atMost(LONG).until(() -> one.readBy(2) != null && two.readBy(1) != null);
+    }
 }

@@ -191,7 +191,20 @@ public final class FileDisk implements Disk {
     }
 
     /// @param path when it was opened
-    private record ChannelFile(Path path, FileChannel channel) implements File {
+    private record ChannelFile(Path path, FileChannel channel, FilePages pages) implements File {
+
+        ChannelFile(Path path, FileChannel channel) {
+            this(path, channel, new FilePages(channel));
+        }
+
+        @Override
+        public boolean isInMemory(long position, int bytes) {
+            try {
+                return undisturbed(() -> pages.has(position, bytes));
+            } catch (IOException unknown) {
+                return false;
+            }
+        }
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
@@ -253,6 +266,7 @@ public final class FileDisk implements Disk {
         @Override
         public void close() throws IOException {
             channel.close();
+            pages.close();
         }
     }
 }

@@ -88,6 +88,11 @@ public class ForwardingDisk implements Disk {
         }
 
         @Override
+        public boolean isInMemory(long position, int bytes) {
+            return file.isInMemory(position, bytes);
+        }
+
+        @Override
         public long size() throws IOException {
             return file.size();
         }

@@ -83,18 +83,18 @@ public interface Logs {
 
     /// @param committedOnly nothing from where a transaction is open on
     /// @param maxBytes the first batch is given whatever its size
-    /// @param room for what is read from the disk
+    /// @param forClient records go to one of Kafka's clients: they may be read when their [pieces][StoredRecords#pieces] are copied, and end with a part of a batch if that fails
     record Read(
             TopicView topic,
             int partition,
             long offset,
             int maxBytes,
             boolean committedOnly,
-            RecordRoom room) {
+            boolean forClient) {
 
         public Read(
                 TopicView topic, int partition, long offset, int maxBytes, boolean committedOnly) {
-            this(topic, partition, offset, maxBytes, committedOnly, RecordRoom.NONE);
+            this(topic, partition, offset, maxBytes, committedOnly, false);
         }
     }
 

@@ -29,6 +29,34 @@ public interface StoredRecords {
     /// The [#bytes] in order. The buffers are the caller's, what is in them is not to be changed. Any thread.
     List<ByteBuffer> parts();
 
+    /// The same for who writes them to memory of its own, each once and in order.
+    default List<Piece> pieces() {
+        return parts().stream().map(Piece::of).toList();
+    }
+
+    /// Some of the bytes, 1 MiB at most.
+    interface Piece {
+
+        static Piece of(ByteBuffer part) {
+            return new Piece() {
+                @Override
+                public int bytes() {
+                    return part.remaining();
+                }
+
+                @Override
+                public void copyTo(ByteBuffer target) {
+                    target.put(part.duplicate());
+                }
+            };
+        }
+
+        int bytes();
+
+        /// Puts its bytes at the position of `target`, which moves behind them.
+        void copyTo(ByteBuffer target);
+    }
+
     /// As a buffer of their own.
     default ByteBuffer copy() {
         ByteBuffer copy = ByteBuffer.allocate(bytes());

@@ -29,6 +29,10 @@ final class PartitionReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
 
+    /// Of each thread that reads for clients; holds any batch.
+    private static final ThreadLocal<ByteBuffer> SCRATCH =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(1 << 20));
+
     /// One thread each. The partitions of a raft group have the same one: what a read of the disk brought beyond what was wanted is at hand there for the next.
     private final List<Workers> workers;
 
@@ -83,10 +87,10 @@ final class PartitionReader {
                 done,
                 seen -> {
                     List<BatchPlace> places = seen.batches(offset, end, maxBytes);
-                    StoredRecords records = PlacedBatches.read(seen, places, bodies, read.room());
-                    if (records == null) {
-                        records = all(seen, places, bodies);
-                    }
+                    StoredRecords records =
+                            read.forClient()
+                                    ? LateBatches.read(seen, places, bodies, SCRATCH.get())
+                                    : all(seen, places, bodies);
                     return found(seen, position, offset, records, committedOnly);
                 });
     }

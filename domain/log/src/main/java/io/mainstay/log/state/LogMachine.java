@@ -36,6 +36,9 @@ import java.util.zip.CRC32C;
 /// offsets are where.
 public final class LogMachine implements StateMachine<LogCommand, AppendOutcome> {
 
+    /// Of the latest entries of a raft group, for consumers that keep up.
+    private static final long FRESH_BYTES = 1 << 20;
+
     private static final int SNAPSHOT_VERSION = PartitionState.WITH_COMPACTION;
     private static final Stored DONE = new Stored(-1, -1);
 
@@ -98,6 +101,12 @@ public final class LogMachine implements StateMachine<LogCommand, AppendOutcome>
             lowest = Math.min(lowest, partition.lowestAddress());
         }
         return lowest;
+    }
+
+    /// Records stay for days, and only who keeps up reads them at once. The collector would copy all others, which costs more than to read them from the journal.
+    @Override
+    public long bodiesWantedFrom(long end) {
+        return Math.max(bodiesNeededFrom(), end - FRESH_BYTES);
     }
 
     @Override

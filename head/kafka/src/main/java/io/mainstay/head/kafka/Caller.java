@@ -20,7 +20,6 @@ final class Caller {
     private @Nullable Runnable waits;
     private final Map<ShareSession.Key, ShareSession> shareSessions = new HashMap<>();
     private @Nullable FetchSession fetchSession;
-    private AnswerRooms.@Nullable Room room;
     private int fetchSessions;
     private final List<Runnable> atEnd = new ArrayList<>();
 
@@ -56,18 +55,6 @@ final class Caller {
     /// What is to be given up when the client goes.
     void waits(@Nullable Runnable cancel) {
         waits = cancel;
-    }
-
-    /// The records of its next answer lie there.
-    void answerLiesIn(AnswerRooms.Room its) {
-        room = its;
-    }
-
-    /// Where the records of this answer lie, to be released by who takes it; `null` if nowhere.
-    AnswerRooms.@Nullable Room takeRoom() {
-        AnswerRooms.Room its = room;
-        room = null;
-        return its;
     }
 
     /// `null`: its requests name all partitions.

@@ -77,10 +77,6 @@ final class Calls {
     private final AclGate gate;
     private final QuotaMeter meter;
 
-    /// Of 1 MiB each: as much as answers have in the heap, and enough for eight large ones at most.
-    private static final int ANSWER_BLOCKS =
-            (int) Math.min(64, Runtime.getRuntime().maxMemory() / ANSWERS_PART >> 20);
-
     private final AnswersUnderWay answers =
             new AnswersUnderWay(Runtime.getRuntime().maxMemory() / ANSWERS_PART);
     private final Map<ApiKeys, Consumer<Call>> served = new EnumMap<>(ApiKeys.class);
@@ -109,15 +105,7 @@ final class Calls {
         served.put(ApiKeys.DESCRIBE_CLUSTER, metadata::cluster);
         served.put(ApiKeys.PRODUCE, new ProduceCall(logs, topics)::produce);
         served.put(
-                ApiKeys.FETCH,
-                new FetchCall(
-                                logs,
-                                topics,
-                                answers,
-                                new AnswerRooms(ANSWER_BLOCKS),
-                                acls,
-                                platform.clock())
-                        ::fetch);
+                ApiKeys.FETCH, new FetchCall(logs, topics, answers, acls, platform.clock())::fetch);
         served.put(ApiKeys.LIST_OFFSETS, offsets::list);
         served.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, offsets::epochEnds);
         served.put(ApiKeys.DELETE_RECORDS, offsets::deleteRecords);

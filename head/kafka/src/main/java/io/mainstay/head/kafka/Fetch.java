@@ -51,7 +51,6 @@ final class Fetch {
     private final Call call;
     private final FetchRequestData asked;
     private final FetchSession session;
-    private final AnswerRooms.Room room;
 
     /// Whether the client hears of all partitions, not only of those with something new.
     private final boolean tellsAll;
@@ -61,10 +60,6 @@ final class Fetch {
     private boolean failed;
     private boolean ended;
     private boolean waiting;
-
-    /// Another thread may be writing to [#room].
-    private boolean reading;
-
     private int bytes;
 
     /// What the answer may have; 0 while nothing is read for it.
@@ -87,7 +82,6 @@ final class Fetch {
         this.call = call;
         this.asked = asked;
         this.session = session;
-        this.room = calls.rooms().open();
         this.tellsAll = asked.sessionEpoch() <= FetchSession.OPENS;
     }
 
@@ -100,7 +94,7 @@ final class Fetch {
                                     Math.min(asked.maxWaitMs(), MOST_WAIT_MS),
                                     TimeUnit.MILLISECONDS);
         }
-        call.caller().waits(this::callerGone);
+        call.caller().waits(this::giveUp);
         readAll();
     }
 
@@ -122,7 +116,6 @@ final class Fetch {
             ReadOutcome outcome =
                     read.orLater(() -> call.loop().execute(() -> cameLate(part, read)));
             if (outcome == null) {
-                reading = true;
                 return;
             }
             take(part, outcome);
@@ -131,10 +124,7 @@ final class Fetch {
     }
 
     private void cameLate(Part part, Answer read) {
-        reading = false;
-        if (ended) {
-            room.release();
-        } else {
+        if (!ended) {
             take(part, read.outcome());
             readOn();
         }
@@ -197,7 +187,7 @@ final class Fetch {
                                 wish.fetchOffset(),
                                 Math.min(left, wish.partitionMaxBytes()),
                                 committedOnly(),
-                                room),
+                                true),
                         to::accept);
     }
 
@@ -314,15 +304,7 @@ final class Fetch {
                 });
         giveUp();
         call.caller().waits(null);
-        call.caller().answerLiesIn(room);
         call.answer(answer);
-    }
-
-    private void callerGone() {
-        giveUp();
-        if (!reading) {
-            room.release();
-        }
     }
 
     private record TopicName(String name, Uuid id) {

@@ -9,13 +9,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Records go out, to clients that name all their partitions each time and to those that name [what changes][FetchSession].
-record FetchCall(
-        Logs logs,
-        Topics topics,
-        AnswersUnderWay answers,
-        AnswerRooms rooms,
-        AclStore acls,
-        Clock clock) {
+record FetchCall(Logs logs, Topics topics, AnswersUnderWay answers, AclStore acls, Clock clock) {
 
     void fetch(Call call) {
         FetchRequestData asked = call.data(FetchRequestData.class);

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.TooLongFrameException;
@@ -46,6 +47,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     /// Bytes of produce requests that are on their way to the log: one more has to wait.
     private static final int MOST_BYTES = 1 << 20;
 
+    /// Over a network the operating system finds the size of a socket's buffer. On one machine it would grow to megabytes, with which a consumer reads a quarter slower.
+    private static final int LOOPBACK_SEND_BYTES = 100 << 10;
+
     private final Calls calls;
     private final Sasl sasl;
     private final Rights rights;
@@ -69,19 +73,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         private boolean answered;
         private @Nullable Object answer;
 
-        /// Where records of the answer lie.
-        private AnswerRooms.@Nullable Room room;
-
         Exchange(ApiKeys key, int bytes) {
             this.key = key;
             this.bytes = bytes;
-        }
-
-        /// The answer has left, or never will.
-        void release() {
-            if (room != null) {
-                room.release();
-            }
         }
     }
 
@@ -111,6 +105,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     @Override
     public void channelActive(ChannelHandlerContext context) {
         InetSocketAddress here = (InetSocketAddress) context.channel().localAddress();
+        if (here.getAddress().isLoopbackAddress()) {
+            context.channel().config().setOption(ChannelOption.SO_SNDBUF, LOOPBACK_SEND_BYTES);
+        }
         caller =
                 new Caller(
                         here.getAddress().getHostAddress(),
@@ -250,9 +247,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             RequestContext asked,
             Exchange exchange,
             @Nullable ApiMessage message) {
-        exchange.room = caller().takeRoom();
         if (!context.channel().isActive()) {
-            exchange.release();
             return;
         }
         exchange.answered = true;
@@ -275,7 +270,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         while (!begun.isEmpty() && begun.getFirst().answered) {
             Exchange first = begun.removeFirst();
             if (first.answer != null) {
-                send(context, first, first.answer);
+                send(context, first.answer);
                 written = true;
             }
         }
@@ -285,17 +280,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         goOn(context);
     }
 
-    private void send(ChannelHandlerContext context, Exchange exchange, Object answer) {
+    private void send(ChannelHandlerContext context, Object answer) {
         ChannelFuture sent = context.write(answer);
         if (answer instanceof LargeAnswer large) {
             calls.answers().left(large.length());
-            sent.addListener(
-                    _ -> {
-                        calls.answers().ended(large.length());
-                        exchange.release();
-                    });
-        } else {
-            exchange.release();
+            sent.addListener(_ -> calls.answers().ended(large.length()));
         }
     }
 
@@ -345,7 +334,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         waiting.clear();
         for (Exchange exchange : begun) {
             ReferenceCountUtil.release(exchange.answer);
-            exchange.release();
         }
         begun.clear();
         if (caller != null) {

@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.log.api.StoredRecords.Piece;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.stream.ChunkedInput;
 
@@ -13,60 +13,38 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 
 /// An answer with records that goes out as the client takes it, through buffers that are used again and again: one of the answer's size would be new memory each time, and
-/// a client that reads slowly would hold it. Its parts must stay as they are until it has left. Event loop only.
+/// a client that reads slowly would hold it. Event loop only.
 final class LargeAnswer implements ChunkedInput<ByteBuf> {
 
+    /// Of what goes to the socket at once, unless it is a single piece: it stays in the processor's cache until then.
     static final int CHUNK_BYTES = 128 << 10;
 
-    private final ArrayDeque<ByteBuffer> parts;
+    private final ArrayDeque<Piece> parts;
     private final int bytes;
     private int sent;
 
     /// @param bytes of all parts
-    LargeAnswer(Collection<ByteBuffer> parts, int bytes) {
+    LargeAnswer(Collection<Piece> parts, int bytes) {
         this.parts = new ArrayDeque<>(parts);
-        this.parts.removeIf(part -> !part.hasRemaining());
         this.bytes = bytes;
     }
 
-    /// All of it, in a buffer that has nothing to do with its parts.
-    ByteBuf copy(ByteBufAllocator allocator) {
-        return copy(allocator, bytes);
-    }
-
+    /// As much as goes at once, in a buffer that has nothing to do with its parts.
     @Override
     public ByteBuf readChunk(ByteBufAllocator allocator) {
-        if (goesAsItIs(parts.getFirst())) {
-            sent += parts.getFirst().remaining();
-            return Unpooled.wrappedBuffer(parts.removeFirst());
-        }
         int size = 0;
-        for (ByteBuffer part : parts) {
-            if (size >= CHUNK_BYTES || goesAsItIs(part)) {
+        int count = 0;
+        for (Piece part : parts) {
+            if (size > 0 && size + part.bytes() > CHUNK_BYTES) {
                 break;
             }
-            size += part.remaining();
+            size += part.bytes();
+            count++;
         }
-        return copy(allocator, Math.min(CHUNK_BYTES, size));
-    }
-
-    /// The socket can take it from where it lies, and it is worth a call of its own.
-    private static boolean goesAsItIs(ByteBuffer part) {
-        return part.isDirect() && part.remaining() >= CHUNK_BYTES / 2;
-    }
-
-    private ByteBuf copy(ByteBufAllocator allocator, int size) {
         ByteBuf chunk = allocator.directBuffer(size, size);
         ByteBuffer target = chunk.nioBuffer(0, size);
-        while (target.hasRemaining()) {
-            ByteBuffer part = parts.getFirst();
-            int count = Math.min(part.remaining(), target.remaining());
-            target.put(target.position(), part, part.position(), count);
-            target.position(target.position() + count);
-            part.position(part.position() + count);
-            if (!part.hasRemaining()) {
-                parts.removeFirst();
-            }
+        for (; count > 0; count--) {
+            parts.removeFirst().copyTo(target);
         }
         sent += size;
         return chunk.writerIndex(size);

@@ -1,6 +1,7 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.log.api.StoredRecords;
+import io.mainstay.log.api.StoredRecords.Piece;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
@@ -37,7 +38,7 @@ final class Responses {
 
     /// Leaves records out, and notes where they belong.
     private static final class Output extends ByteBufferAccessor {
-        private final List<ByteBuffer> parts = new ArrayList<>();
+        private final List<Piece> parts = new ArrayList<>();
         private int from;
 
         Output(ByteBuffer buffer) {
@@ -48,7 +49,7 @@ final class Responses {
         public void writeRecords(BaseRecords records) {
             if (records instanceof Out(StoredRecords stored)) {
                 endPart();
-                parts.addAll(stored.parts());
+                parts.addAll(stored.pieces());
             } else {
                 super.writeRecords(records);
             }
@@ -56,11 +57,11 @@ final class Responses {
 
         private void endPart() {
             int to = buffer().position();
-            parts.add(buffer().slice(from, to - from));
+            parts.add(Piece.of(buffer().slice(from, to - from)));
             from = to;
         }
 
-        List<ByteBuffer> parts() {
+        List<Piece> parts() {
             endPart();
             return parts;
         }
@@ -82,7 +83,7 @@ final class Responses {
             Output output = new Output(ByteBuffer.allocate(own));
             write(output, size.totalSize(), header, headerVersion, message, version, cache);
             LargeAnswer answer = new LargeAnswer(output.parts(), bytes);
-            return bytes <= LargeAnswer.CHUNK_BYTES ? answer.copy(allocator) : answer;
+            return bytes <= LargeAnswer.CHUNK_BYTES ? answer.readChunk(allocator) : answer;
         }
         ByteBuf out = allocator.directBuffer(bytes, bytes);
         boolean written = false;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.Bodies;
+import io.mainstay.kernel.journal.Unchecked;
 import io.mainstay.log.Batches;
-import io.mainstay.log.api.RecordRoom;
 import io.mainstay.log.api.StoredRecords;
 import io.mainstay.log.command.BatchHeader;
 import io.mainstay.log.command.LogCommand.TransactionEnd;
@@ -15,22 +15,23 @@ import io.mainstay.log.state.LogMachine;
 import io.mainstay.log.view.BatchPlace;
 import io.mainstay.log.view.PartitionView;
 
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/// Batches that are read into their reader's memory are what the journal's checked read gives, whatever the disk does.
-class PlacedBatchesTest {
+/// Batches that are read when they are sent are what the journal's checked read gives, whatever the disk does.
+class LateBatchesTest {
 
     private static final long PARTITION = 7;
     private static final int BATCHES = 7;
     private static final int RECORDS = 15_000;
-    private static final RecordRoom ENDLESS = ByteBuffer::allocateDirect;
 
     private final LogMachine machine = new LogMachine(BlockStore.NONE);
     private final Journal journal = new Journal();
@@ -42,7 +43,9 @@ class PlacedBatchesTest {
         private long flipped = -1;
         private boolean copies = true;
         private boolean hasOtherCopy = true;
+        private boolean inMemory = true;
         private int checkedReads;
+        private int reads;
 
         @Override
         public @Nullable ByteBuffer cached(long address, int bytes) {
@@ -59,7 +62,22 @@ class PlacedBatchesTest {
         }
 
         @Override
-        public boolean copyUnchecked(long address, ByteBuffer target) {
+        public Unchecked unchecked(long address, int bytes) {
+            return new Unchecked() {
+                @Override
+                public boolean isInMemory() {
+                    return inMemory;
+                }
+
+                @Override
+                public boolean copyTo(ByteBuffer target) {
+                    return copy(address, target);
+                }
+            };
+        }
+
+        private boolean copy(long address, ByteBuffer target) {
+            reads++;
             target.put(all.slice((int) address, copies ? target.remaining() : 10));
             if (flipped >= address && flipped < address + target.limit()) {
                 int at = (int) (flipped - address);
@@ -88,46 +106,73 @@ class PlacedBatchesTest {
         machine.apply(1, 1_000, machine.decode(LogCommandCodec.LEVEL, command, address));
     }
 
-    private void assertFirst(int count, @Nullable StoredRecords read) {
+    private StoredRecords read(int from) throws IOException {
+        return LateBatches.read(
+                view, places.subList(from, BATCHES), journal, ByteBuffer.allocate(1 << 20));
+    }
+
+    /// As a client gets them, through memory that others have used.
+    private static ByteBuffer sent(StoredRecords records) {
+        byte[] used = new byte[records.bytes()];
+        Arrays.fill(used, (byte) 0x5A);
+        ByteBuffer sent = ByteBuffer.wrap(used);
+        records.pieces().forEach(piece -> piece.copyTo(sent));
+        assertThat(sent.hasRemaining()).isFalse();
+        return sent.flip();
+    }
+
+    /// Kafka's own reader finds these batches, and nothing but zeros is behind the head of the next.
+    private void assertBatches(int from, int to, ByteBuffer sent) {
+        List<BatchPlace> wanted = places.subList(from, to);
         List<ByteBuffer> bodies =
-                places.stream()
-                        .limit(count)
+                wanted.stream()
                         .map(place -> journal.all.slice((int) place.address(), place.bytes()))
                         .toList();
-        assertThat(read).isNotNull();
-        assertThat(read.copy()).isEqualTo(StoredBatches.of(view, places, bodies).copy());
-        assertThat(read.next()).isEqualTo((long) count * RECORDS);
+        ByteBuffer whole = StoredBatches.of(view, wanted, bodies).copy();
+        assertThat(MemoryRecords.readableRecords(sent).batches()).hasSize(to - from);
+        assertThat(sent.slice(0, whole.remaining())).isEqualTo(whole);
+        int rest = Math.max(0, sent.remaining() - whole.remaining() - BatchHeader.CRC_AT);
+        assertThat(sent.slice(sent.remaining() - rest, rest)).isEqualTo(ByteBuffer.allocate(rest));
     }
 
     @Test
-    void theyHaveTheirOffsetsAndEpochs() throws IOException {
-        assertFirst(BATCHES, PlacedBatches.read(view, places, journal, ENDLESS));
+    void allButTheFirstAreReadWhenTheyAreSent() throws IOException {
+        StoredRecords records = read(0);
+        assertThat(journal.reads).isOne();
+        assertThat(records.next()).isEqualTo((long) BATCHES * RECORDS);
+        assertBatches(0, BATCHES, sent(records));
+        assertThat(journal.reads).isEqualTo(BATCHES);
         assertThat(journal.checkedReads).isZero();
+        assertBatches(0, BATCHES, records.copy());
     }
 
     @Test
-    void theFirstOnesComeWhereRoomIsShort() throws IOException {
-        int[] pieces = {1};
-        RecordRoom one = bytes -> pieces[0]-- > 0 ? ByteBuffer.allocate(bytes) : null;
-        assertFirst(3, PlacedBatches.read(view, places, journal, one));
-        assertThat(PlacedBatches.read(view, places, journal, RecordRoom.NONE)).isNull();
+    void whatIsNotInMemoryIsBroughtThereFirst() throws IOException {
+        journal.inMemory = false;
+        journal.flipped = places.get(4).address() + BatchHeader.BYTES;
+        StoredRecords records = read(0);
+        assertThat(journal.reads).isEqualTo(BATCHES);
+        assertBatches(0, BATCHES, sent(records));
+        assertThat(journal.checkedReads).isOne();
     }
 
     @Test
     void noFlippedBitIsHandedOut() throws IOException {
         BatchPlace place = places.get(4);
-        for (int at = 0; at <= BatchHeader.BYTES; at++) {
+        for (int at = BatchHeader.MAGIC_AT; at <= BatchHeader.BYTES; at++) {
             journal.flipped = place.address() + (at < BatchHeader.BYTES ? at : place.bytes() - 1);
-            assertFirst(BATCHES, PlacedBatches.read(view, places, journal, ENDLESS));
+            assertBatches(0, 4, sent(read(0)));
+            assertBatches(4, BATCHES, sent(read(4)));
         }
         journal.hasOtherCopy = false;
-        assertThatThrownBy(() -> PlacedBatches.read(view, places, journal, ENDLESS))
-                .hasMessage("damaged");
+        assertThatThrownBy(() -> read(4)).hasMessage("damaged");
     }
 
     @Test
-    void whatCannotBeCopiedAloneIsReadWithItsRecord() throws IOException {
+    void whatGoesBeforeItIsSentEndsTheAnswer() throws IOException {
+        StoredRecords records = read(0);
         journal.copies = false;
-        assertFirst(BATCHES, PlacedBatches.read(view, places, journal, ENDLESS));
+        assertBatches(0, 1, sent(records));
+        assertBatches(1, 2, sent(read(1)));
     }
 }

@@ -1,0 +1,248 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.kernel.group.GroupApply.SnapshotTaken;
+import io.mainstay.kernel.group.StateMachine.Frozen;
+import io.mainstay.platform.Threads;
+
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// When the state of a group is written, and which files are kept for a member that copies them. Apply thread only, but for what says otherwise.
+final class SnapshotTaking {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaking.class);
+
+    /// A state that cannot have more than this part of [RaftGroupsConfig#snapshotLogBytes] is written at once: another thread would cost more.
+    private static final long SMALL = 64;
+
+    /// A snapshot that could not be written is tried again after so long.
+    private static final long SNAPSHOT_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /// After the last word of somebody who copies the files of a snapshot, the next one may be taken.
+    private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /// It is taken all the same when the log has so many times more than after it usually is.
+    private static final long MOST_KEPT = 16;
+
+    private final LocalGroup group;
+    private final GroupLog log;
+    private final Machines machines;
+    private final Snapshots snapshots;
+    private final GroupBodies bodies;
+    private final RaftGroupsConfig config;
+    private final SnapshotTaken snapshotTaken;
+    private final Threads threads;
+    private final Runnable wake;
+    private long bytesSinceSnapshot;
+    private long stateBytes;
+    private long bodyBytesAtSnapshot;
+    private long snapshotNanos;
+
+    /// The offset of the snapshot that was taken last and is not known to be the group's yet, or -1.
+    private long unconfirmedSnapshot = -1;
+
+    /// Bytes of all entries in that snapshot.
+    private long unconfirmedBytes;
+
+    private boolean snapshotFailed;
+
+    /// See [#keepFiles()].
+    private volatile long keptUntil;
+
+    private volatile boolean kept;
+
+    /// The one that another thread writes. Written by the apply thread.
+    private volatile @Nullable LateSnapshot late;
+
+    SnapshotTaking(
+            LocalGroup group,
+            GroupLog log,
+            Machines machines,
+            Snapshots snapshots,
+            GroupBodies bodies,
+            RaftGroupsConfig config,
+            SnapshotTaken snapshotTaken,
+            Threads threads,
+            Runnable wake) {
+        this.group = group;
+        this.log = log;
+        this.machines = machines;
+        this.snapshots = snapshots;
+        this.bodies = bodies;
+        this.config = config;
+        this.snapshotTaken = snapshotTaken;
+        this.threads = threads;
+        this.wake = wake;
+        this.snapshotNanos = group.clock.nanoTime();
+    }
+
+    /// The state is that of a snapshot of so many bytes.
+    void restored(long bytes) {
+        stateBytes = bytes;
+        bytesSinceSnapshot = 0;
+    }
+
+    /// So many bytes of the log were applied.
+    void grew(int bytes) {
+        bytesSinceSnapshot += bytes;
+    }
+
+    /// The group is fenced: what is being written is of no use.
+    void cancel() {
+        LateSnapshot writing = late;
+        if (writing != null) {
+            writing.cancel();
+        }
+    }
+
+    /// Takes a snapshot if one is due; returns true if it took one.
+    ///
+    /// @param ended nothing is applied any more
+    /// @param next the first offset that is not applied
+    /// @param lastEpoch of the entry before it, as `lastTimeMs`
+    /// @param entryBytes of all entries before it
+    boolean ifDue(boolean ended, long next, int lastEpoch, long lastTimeMs, long entryBytes) {
+        if (unconfirmedSnapshot >= 0 && group.snapshotOffset >= unconfirmedSnapshot) {
+            unconfirmedSnapshot = -1;
+            bodies.snapshotDurable(unconfirmedBytes);
+            machines.snapshotDurable();
+        }
+        LateSnapshot writing = late;
+        if (writing != null) {
+            return writing.isDone() && !keepsFiles() && finish(writing, ended);
+        }
+        if (ended
+                || group.fenced()
+                || group.newer() != null
+                || keepsFiles()
+                || next <= group.snapshotOffset
+                || bytesSinceSnapshot == 0
+                // One that waits for a sync, or for its manifest, is not overtaken by the next one.
+                || (snapshotFailed || unconfirmedSnapshot >= 0)
+                        && group.clock.nanoTime() - snapshotNanos < SNAPSHOT_AGAIN_NANOS) {
+            return false;
+        }
+        Duration age = Duration.ofNanos(group.clock.nanoTime() - snapshotNanos);
+        // A large state is written the less often, so that it never costs more than the log itself.
+        if (bytesSinceSnapshot < Math.max(config.snapshotLogBytes(), 2 * stateBytes)
+                && age.compareTo(config.snapshotInterval()) < 0
+                && !holdsTheJournal()) {
+            return false;
+        }
+        OffsetAndEpoch id = new OffsetAndEpoch(next, lastEpoch);
+        LateSnapshot taken =
+                new LateSnapshot(
+                        id,
+                        lastTimeMs,
+                        entryBytes,
+                        bytesSinceSnapshot,
+                        machines.bodiesNeededFrom());
+        // It grew by what the log brought at most.
+        boolean small = stateBytes + bytesSinceSnapshot < config.snapshotLogBytes() / SMALL;
+        Frozen state = small ? null : machines.frozen();
+        bytesSinceSnapshot = 0;
+        bodyBytesAtSnapshot = machines.bodyBytes();
+        if (state != null) {
+            late = taken;
+            taken.begin(threads, group.name, snapshots, state, wake);
+            return true;
+        }
+        return took(
+                taken, () -> snapshots.writeState(id, lastTimeMs, entryBytes, machines::snapshot));
+    }
+
+    /// Writes a state or finds out how that ended; returns its bytes.
+    private interface Written {
+        long stateBytes() throws IOException;
+    }
+
+    private boolean finish(LateSnapshot written, boolean ended) {
+        late = null;
+        return !ended
+                && !group.fenced()
+                // A leader's snapshot that was taken over meanwhile has more.
+                && written.id.offset() > Math.max(group.snapshotOffset, log.startOffset())
+                && took(written, written::stateBytes);
+    }
+
+    private boolean took(LateSnapshot taken, Written written) {
+        snapshotNanos = group.clock.nanoTime();
+        try {
+            stateBytes = written.stateBytes();
+            bodies.dropBefore(taken.bodiesFrom);
+        } catch (IOException | OutOfMemoryError e) {
+            // Machines only tell their state, so it is sound, and its log is kept: nobody needs to
+            // notice.
+            snapshotFailed = true;
+            bytesSinceSnapshot += taken.logBytes;
+            LOG.warn(
+                    "raft group {}: a snapshot could not be written and is tried again in 30 s: {}",
+                    group.name,
+                    e.toString());
+            return false;
+        } catch (RuntimeException | Error e) {
+            group.fence("making a snapshot", e);
+            return false;
+        }
+        snapshotFailed = false;
+        snapshotNanos = group.clock.nanoTime();
+        unconfirmedSnapshot = taken.id.offset();
+        unconfirmedBytes = taken.entryBytes;
+        snapshotTaken.taken(taken.id, taken.timeMs);
+        return true;
+    }
+
+    /// The node stops. Any thread, after the apply thread.
+    void close() {
+        LateSnapshot writing = late;
+        if (writing != null) {
+            writing.end();
+        }
+    }
+
+    /// A quiet group's few entries hold segments that a busy neighbour fills: more of them than its bodies would hold anyway.
+    private boolean holdsTheJournal() {
+        long end = group.journal.end();
+        long snapshot = log.positionBehind(group.snapshotOffset - 1);
+        return end - Math.max(snapshot, log.oldestPosition(end))
+                > Math.max(config.snapshotLogBytes(), bodyBytesAtSnapshot);
+    }
+
+    /// Names the files beside the latest snapshot, and keeps them for some seconds, as nothing goes that a snapshot names before there is another one.
+    ///
+    /// @return name and bytes of each; null if the snapshot is not the latest
+    /// @throws IOException also if another one is being taken
+    @Nullable Map<String, Long> keepFiles(OffsetAndEpoch snapshot) throws IOException {
+        if (unconfirmedSnapshot >= 0 || late != null) {
+            throw new IOException("another snapshot is being taken");
+        }
+        if (!snapshots.latest().equals(Optional.of(snapshot))) {
+            return null;
+        }
+        keepFiles();
+        return snapshots.sizes(machines.folders());
+    }
+
+    /// Somebody still reads them. Any thread.
+    void keepFiles() {
+        keptUntil = group.clock.nanoTime() + KEPT_NANOS;
+        kept = true;
+    }
+
+    private boolean keepsFiles() {
+        if (kept
+                && (group.clock.nanoTime() - keptUntil >= 0
+                        || bytesSinceSnapshot > MOST_KEPT * config.snapshotLogBytes())) {
+            kept = false;
+        }
+        return kept;
+    }
+}
