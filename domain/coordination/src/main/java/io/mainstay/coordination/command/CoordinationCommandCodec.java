@@ -157,6 +157,11 @@ public final class CoordinationCommandCodec {
         }
     }
 
+    /// Whether these are the bytes of a [Write].
+    public static boolean isWrite(ByteBuffer command) {
+        return command.get(command.position()) == WRITE;
+    }
+
     public static CoordinationCommand decode(int level, ByteBuffer command) {
         FormatLevel.read(level);
         FieldReader in = new FieldReader(command);

@@ -97,6 +97,12 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return CoordinationCommandCodec.decode(version, command);
     }
 
+    /// The end of a session is not: it may have any number of znodes.
+    @Override
+    public boolean isQuick(ByteBuffer command) {
+        return CoordinationCommandCodec.isWrite(command);
+    }
+
     /// Replies are [SessionOutcome]s, [WriteOutcome]s, [LockOutcome]s, the value of a counter as a [Long], [Refused] or [#NO_VALUE], and how often something was added to a filter, likewise.
     @Override
     public Applied<Object> apply(long offset, long timeMs, CoordinationCommand command) {

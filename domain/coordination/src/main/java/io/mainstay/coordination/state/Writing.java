@@ -27,6 +27,7 @@ import java.util.Locale;
 final class Writing {
 
     private static final int ANY = -1;
+    private static final int SEQUENCE_DIGITS = 10;
 
     private final TreeEdit edit;
     private final long session;
@@ -74,8 +75,7 @@ final class Writing {
         }
         String path =
                 mode.isSequential()
-                        ? create.path()
-                                + String.format(Locale.ROOT, "%010d", parent.createdChildren())
+                        ? create.path() + sequence(parent.createdChildren())
                         : create.path();
         if (!ZnodePath.isGood(path)) {
             return failed(CoordinationError.BAD_ARGUMENTS);
@@ -98,6 +98,15 @@ final class Writing {
         }
         Quotas.begun(edit, path);
         return new ChangeResult.Created(path, node);
+    }
+
+    /// Ten characters, with the sign of a number that has overflowed.
+    private static String sequence(int number) {
+        if (number < 0) {
+            return String.format(Locale.ROOT, "%010d", number);
+        }
+        String digits = Integer.toString(number);
+        return "0".repeat(SEQUENCE_DIGITS - digits.length()) + digits;
     }
 
     private long owner(Create create) {

@@ -112,7 +112,7 @@ public final class Znode {
             long czxid,
             long ctimeMs,
             Life life) {
-        boolean wide = name.chars().anyMatch(letter -> letter > 0xFF);
+        boolean wide = isWide(name);
         byte[] letters =
                 name.getBytes(wide ? StandardCharsets.UTF_16BE : StandardCharsets.ISO_8859_1);
         boolean usual = life.equals(new Life(czxid, czxid, ctimeMs, 0, 0, 0, 0));
@@ -124,6 +124,15 @@ public final class Znode {
                 czxid,
                 ctimeMs,
                 usual ? null : life);
+    }
+
+    private static boolean isWide(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            if (name.charAt(i) > 0xFF) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static byte[] joined(byte[] content, int nameBytes, byte @Nullable [] data) {

@@ -34,6 +34,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.Mapping;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.ThreadPerTaskExecutor;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,12 +92,21 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
 
     /// @param name of its threads, `mainstay-<name>`
     public TcpServer(String name, TcpLimits limits) {
+        this(name, limits, false);
+    }
+
+    /// @param crowds whether thousands of clients may have to be told something at one moment: then they get a loop for each core
+    public TcpServer(String name, TcpLimits limits, boolean crowds) {
+        int cores = Runtime.getRuntime().availableProcessors();
+        int few = Math.max(1, cores / 2);
         this.name = name;
         this.limits = limits;
         this.loops =
                 new MultiThreadIoEventLoopGroup(
-                        Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
-                        new DefaultThreadFactory("mainstay-" + name, true),
+                        crowds ? cores : few,
+                        new ThreadPerTaskExecutor(
+                                new DefaultThreadFactory("mainstay-" + name, true)),
+                        new LoopChooser(few, open::size),
                         epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
@@ -210,6 +220,14 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             channel.pipeline().addLast(new Silence(limits.idle().toMillis()));
         }
         connection.addTo(channel.pipeline());
+    }
+
+    /// Where a connection whose handlers only read writes with the fewest steps: among thousands of sockets each of them is far from the processor.
+    ///
+    /// @param own the context of one of these handlers
+    public static ChannelHandlerContext wayOut(ChannelHandlerContext own) {
+        ChannelHandlerContext first = own.pipeline().context(Silence.class);
+        return first == null ? own : first;
     }
 
     private void closed(SocketChannel channel) {

@@ -6,6 +6,7 @@ import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.watch.WatchEvent;
 import io.mainstay.coordination.watch.Watcher;
 import io.mainstay.head.tcp.TcpConnection;
+import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.head.zookeeper.wire.FrameReader;
 import io.mainstay.head.zookeeper.wire.FrameReader.TooLarge;
 import io.mainstay.head.zookeeper.wire.FrameReader.Word;
@@ -63,6 +64,10 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     private volatile @Nullable Channel channel;
     private volatile SessionOutcome.@Nullable Open session;
     private String address = "";
+
+    /// See [TcpServer#wayOut].
+    private @Nullable ChannelHandlerContext out;
+
     private @Nullable Replies replies;
     private @Nullable Proofs proofs;
     private @Nullable Requests requests;
@@ -102,6 +107,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         }
         Channel opened = context.channel();
         channel = opened;
+        out = TcpServer.wayOut(context);
         inbox.begin(opened.eventLoop());
         head.coordination().changesInTurns(opened.eventLoop());
         replies = new Replies(opened.alloc());
@@ -153,6 +159,10 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     private Channel channel() {
         return Check.present(channel, "a connection without a channel");
+    }
+
+    private ChannelHandlerContext out() {
+        return Check.present(out, "a connection without a channel");
     }
 
     Replies replies() {
@@ -302,7 +312,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     private void woken() {
         order.advance();
         read();
-        channel().flush();
+        out().flush();
     }
 
     @Override
@@ -345,7 +355,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
             LOG.warn("{} does not read what it is told: its connection ends", this);
             close();
         } else {
-            open.write(frame, open.voidPromise());
+            out().write(frame, open.voidPromise());
         }
     }
 
@@ -358,7 +368,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         read();
-        context.flush();
+        out().flush();
     }
 
     @Override

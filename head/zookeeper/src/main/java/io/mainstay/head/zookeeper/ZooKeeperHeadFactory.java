@@ -152,7 +152,9 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
         Duration idle = Duration.ofMillis(2L * usual.coordination().limits().maxSessionMs());
         TcpServer<ZooKeeperConnection> server =
                 new TcpServer<>(
-                        "zookeeper", new TcpLimits(values.smallNumber(MAX_CONNECTIONS), idle));
+                        "zookeeper",
+                        new TcpLimits(values.smallNumber(MAX_CONNECTIONS), idle),
+                        true);
         List<Endpoint> endpoints = new ArrayList<>();
         List<ZooKeeperHead> all = new ArrayList<>(List.of(usual));
         try {
