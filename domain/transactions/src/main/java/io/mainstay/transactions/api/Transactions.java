@@ -21,6 +21,16 @@ public interface Transactions {
     /// @param names a new one each time
     String newGid(Supplier<String> names);
 
+    /// As above, and quicker, of names that are `prefix` and one of [#GID_NUMBERS] numbers.
+    ///
+    /// @param first of these numbers, not negative
+    default String newGid(String prefix, long first) {
+        return prefix + first;
+    }
+
+    /// See [#newGid(String,long)].
+    int GID_NUMBERS = 64;
+
     /// The calling thread works in turns, as event loops do: what it asks to change is written with the end of a turn, by itself if no other node waits for this one, and then
     /// it may wait for the disk some hundred microseconds. That costs much less than to wake others for each change.
     ///

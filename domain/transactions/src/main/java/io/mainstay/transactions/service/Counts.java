@@ -66,11 +66,8 @@ final class Counts {
         for (TransactionGroup group : groups) {
             calls += group.calls().answered();
             unanswered += group.calls().unanswered();
-            for (GlobalTransaction each : group.view().all()) {
-                if (each.hasEnded()) {
-                    kept++;
-                    continue;
-                }
+            kept += group.kept();
+            for (GlobalTransaction each : group.view().open()) {
                 open++;
                 heldUp += each.isHeldUp() ? 1 : 0;
                 parked += each.isParked() ? 1 : 0;

@@ -1,7 +1,9 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.transactions.api.Transactions;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -14,6 +16,8 @@ final class Home {
 
     /// Names that are tried to find one for a certain raft group, of which there are eight as a rule.
     private static final int MOST_NAMES = 64;
+
+    private static final byte[] NO_NAMESPACE = new byte[0];
 
     private final Supplier<SlotMap> slots;
     private final Map<Integer, TransactionGroup> groups;
@@ -53,5 +57,29 @@ final class Home {
             name = names.get();
         }
         return name;
+    }
+
+    /// The same of `prefix` and a number from `first` on; its digits are counted up where they are.
+    String name(String prefix, long first) {
+        return name(slots.get(), group, prefix, first);
+    }
+
+    static String name(SlotMap map, int wanted, String prefix, long first) {
+        byte[] name = (prefix + first).getBytes(StandardCharsets.UTF_8);
+        int digitsAt = name.length - Long.toString(first).length();
+        for (int i = 0; i < Transactions.GID_NUMBERS && wanted != NOWHERE; i++) {
+            if (map.groupOfSlot(SlotMap.slotOf(NO_NAMESPACE, name)) == wanted) {
+                return new String(name, StandardCharsets.UTF_8);
+            }
+            int at = name.length - 1;
+            while (at >= digitsAt && name[at] == '9') {
+                name[at--] = '0';
+            }
+            if (at < digitsAt) {
+                break;
+            }
+            name[at]++;
+        }
+        return prefix + first;
     }
 }

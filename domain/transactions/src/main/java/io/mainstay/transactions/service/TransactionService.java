@@ -137,6 +137,11 @@ public final class TransactionService implements Transactions, AutoCloseable {
     }
 
     @Override
+    public String newGid(String prefix, long first) {
+        return home.name(prefix, first);
+    }
+
+    @Override
     public void changesInTurns(Executor endOfTurn) {
         groups.values().stream().findFirst().ifPresent(group -> group.changesInTurns(endOfTurn));
     }

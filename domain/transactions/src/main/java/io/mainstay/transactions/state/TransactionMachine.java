@@ -38,13 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
@@ -58,20 +53,16 @@ public final class TransactionMachine
     /// Due transactions that one command takes.
     private static final int MOST_FIRED = 1_000;
 
+    private static final Comparator<GlobalTransaction> BY_NUMBER =
+            Comparator.comparingLong(GlobalTransaction::number);
+
     private final Consumer<BranchCall> calls;
     private final TransactionView view;
-
-    /// All, in the order of creation.
-    private final Map<Long, GlobalTransaction> byNumber = new LinkedHashMap<>();
-
-    private final Map<String, GlobalTransaction> byGid = new HashMap<>();
 
     /// By [GlobalTransaction#dueMs].
     private Timers due = new Timers(BlockStore.NONE);
 
-    /// What has ended, by when it did.
-    private final Queue<Timer> ended = new PriorityQueue<>();
-
+    private Ended ended = new Ended();
     private final Repeated<Terms> terms = new Repeated<>();
     private final Repeated<String> notes = new Repeated<>();
     private final Repeated<String> users = new Repeated<>();
@@ -111,7 +102,7 @@ public final class TransactionMachine
     }
 
     private @Nullable GlobalTransaction find(String gid) {
-        return byGid.get(gid);
+        return view.applied(gid);
     }
 
     private static Applied<TransactionOutcome> conflict(GlobalTransaction found, String wanted) {
@@ -240,8 +231,8 @@ public final class TransactionMachine
     }
 
     private Applied<TransactionOutcome> answered(Answered answered, long nowMs) {
-        GlobalTransaction found = byNumber.get(answered.number());
-        if (found == null || found.hasEnded()) {
+        GlobalTransaction found = view.appliedOpen(answered.number());
+        if (found == null) {
             return Applied.of(new NotFound());
         }
         Turn turn = new Turn(found, nowMs);
@@ -254,7 +245,7 @@ public final class TransactionMachine
         List<Runnable> effects = new ArrayList<>();
         for (Timer timer : due.due(nowMs, MOST_FIRED)) {
             GlobalTransaction found =
-                    Check.present(byNumber.get(timer.key()), "a timer without a transaction");
+                    Check.present(view.appliedOpen(timer.key()), "a timer without a transaction");
             effects.addAll(done(new Turn(found, nowMs)).effects());
         }
         return new Applied<>(new NotFound(), effects);
@@ -281,12 +272,8 @@ public final class TransactionMachine
     }
 
     private Applied<TransactionOutcome> forget(int keep, long beforeMs) {
-        while (!ended.isEmpty() && (ended.size() > keep || ended.element().dueMs() < beforeMs)) {
-            Timer first = ended.remove();
-            GlobalTransaction gone =
-                    Check.present(byNumber.remove(first.key()), "an end without a transaction");
-            byGid.remove(gone.gid());
-            view.forget(gone);
+        while (ended.size() > keep || ended.firstMs() < beforeMs) {
+            view.forget(ended.removeFirst());
         }
         return Applied.of(new NotFound());
     }
@@ -294,13 +281,14 @@ public final class TransactionMachine
     /// Lets everything follow, and keeps what came of it.
     private Applied<TransactionOutcome> done(Turn turn) {
         GlobalTransaction changed = turn.settle().result();
-        GlobalTransaction old = byNumber.put(changed.number(), changed);
-        byGid.put(changed.gid(), changed);
+        GlobalTransaction old = view.put(changed);
         if (old != null && old.dueMs() != Long.MAX_VALUE) {
             due.take(old.dueMs(), old.number());
         }
         plan(changed);
-        view.put(changed);
+        if (turn.calls().isEmpty()) {
+            return Applied.of(new Done(changed));
+        }
         List<Runnable> effects = new ArrayList<>(turn.calls().size());
         turn.calls().forEach(call -> effects.add(() -> calls.accept(call)));
         return new Applied<>(new Done(changed), effects);
@@ -308,7 +296,7 @@ public final class TransactionMachine
 
     private void plan(GlobalTransaction changed) {
         if (changed.hasEnded()) {
-            ended.add(new Timer(changed.changedMs(), changed.number(), 0));
+            ended.add(changed);
         } else if (changed.dueMs() != Long.MAX_VALUE) {
             due.set(new Timer(changed.dueMs(), changed.number(), 0));
         }
@@ -321,11 +309,9 @@ public final class TransactionMachine
 
     /// Shows each call that was asked for and has no answer, and whether one is still wanted. Apply thread only.
     public void open(OpenCalls visitor) {
-        for (GlobalTransaction each : byNumber.values()) {
-            if (!each.hasEnded()) {
-                Turn turn = new Turn(each, 0);
-                turn.open().forEach(call -> visitor.open(call, turn.isWanted(call)));
-            }
+        for (GlobalTransaction each : view.appliedOpen().sorted(BY_NUMBER).toList()) {
+            Turn turn = new Turn(each, 0);
+            turn.open().forEach(call -> visitor.open(call, turn.isWanted(call)));
         }
     }
 
@@ -337,7 +323,7 @@ public final class TransactionMachine
     @Override
     public void publish(long appliedOffset) {
         kept = ended.size();
-        firstEndMs = ended.isEmpty() ? Long.MAX_VALUE : ended.element().dueMs();
+        firstEndMs = ended.firstMs();
         view.publish();
     }
 
@@ -353,24 +339,19 @@ public final class TransactionMachine
 
     @Override
     public void snapshot(SnapshotSink sink) {
-        TransactionSnapshot.write(lastNumber, byNumber.values(), sink);
+        TransactionSnapshot.write(lastNumber, view.applied().sorted(BY_NUMBER).toList(), sink);
     }
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        byNumber.clear();
-        byGid.clear();
-        ended.clear();
+        ended = new Ended();
         due = new Timers(BlockStore.NONE);
-        Collection<GlobalTransaction> kept = new ArrayList<>();
+        List<GlobalTransaction> kept = new ArrayList<>();
         lastNumber = TransactionSnapshot.read(version, section, kept);
         view.clear();
-        for (GlobalTransaction each : kept) {
-            byNumber.put(each.number(), each);
-            byGid.put(each.gid(), each);
-            plan(each);
-            view.put(each);
-        }
+        kept.forEach(view::put);
+        kept.sort(Ended.ORDER);
+        kept.forEach(this::plan);
     }
 
     @Override

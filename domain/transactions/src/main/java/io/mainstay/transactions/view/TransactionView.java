@@ -6,69 +6,137 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/// The transactions of one raft group, for readers of any thread. Changes are gathered while commands are applied and shown by [#publish].
+/// The transactions of one raft group, for its machine and for readers of any thread. Readers see changes after [#publish].
+///
+/// Both share one table: tens of thousands are kept, and each table of that size is far from the processor.
 public final class TransactionView {
 
-    private volatile Map<String, GlobalTransaction> shown = new ConcurrentHashMap<>();
+    /// One transaction through its life.
+    private static final class Place {
+        private GlobalTransaction applied;
+        private volatile @Nullable GlobalTransaction shown;
+
+        Place(GlobalTransaction applied) {
+            this.applied = applied;
+        }
+    }
+
+    /// @param open those that have not ended, by their numbers
+    private record Table(Map<String, Place> byGid, Map<Long, Place> open) {
+        Table() {
+            this(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+        }
+    }
+
+    private record Change(Place place, GlobalTransaction to) {}
+
     private final CopyOnWriteArrayList<Consumer<GlobalTransaction>> listeners =
             new CopyOnWriteArrayList<>();
 
-    /// Of the apply thread.
-    private final Collection<GlobalTransaction> changed = new ArrayList<>();
+    /// Of the apply thread; the one that is shown, but after [#clear].
+    private Table table = new Table();
 
-    private final Collection<GlobalTransaction> forgotten = new ArrayList<>();
-    private boolean cleared;
+    private volatile Table shown = table;
+
+    /// Of the apply thread.
+    private final List<Change> changes = new ArrayList<>();
 
     /// `listener` runs on the apply thread after readers see a change.
     public void onChange(Consumer<GlobalTransaction> listener) {
         listeners.add(listener);
     }
 
-    public void put(GlobalTransaction transaction) {
-        changed.add(transaction);
-    }
-
-    public void forget(GlobalTransaction transaction) {
-        forgotten.add(transaction);
-    }
-
-    /// What is put from now on is all there is.
-    public void clear() {
-        changed.clear();
-        forgotten.clear();
-        cleared = true;
-    }
-
-    public void publish() {
-        if (changed.isEmpty() && forgotten.isEmpty() && !cleared) {
-            return;
+    /// Apply thread.
+    ///
+    /// @return what it was before; null: it is new
+    public @Nullable GlobalTransaction put(GlobalTransaction transaction) {
+        Place place = table.byGid.get(transaction.gid());
+        GlobalTransaction old = place == null ? null : place.applied;
+        if (place == null) {
+            place = new Place(transaction);
+            table.byGid.put(transaction.gid(), place);
+            if (!transaction.hasEnded()) {
+                table.open.put(transaction.number(), place);
+            }
+        } else if (transaction.hasEnded()) {
+            table.open.remove(transaction.number());
         }
-        Map<String, GlobalTransaction> now = cleared ? new ConcurrentHashMap<>() : shown;
-        changed.forEach(each -> now.put(each.gid(), each));
-        // A gid may have been forgotten and used again since.
-        forgotten.forEach(each -> now.computeIfPresent(each.gid(), (_, is) -> left(is, each)));
-        shown = now;
-        cleared = false;
-        forgotten.clear();
-        changed.forEach(each -> listeners.forEach(listener -> listener.accept(each)));
-        changed.clear();
+        place.applied = transaction;
+        changes.add(new Change(place, transaction));
+        return old;
     }
 
-    private static @Nullable GlobalTransaction left(GlobalTransaction is, GlobalTransaction gone) {
-        return is.number() == gone.number() ? null : is;
+    /// Of one that has ended; readers miss it at once. Apply thread.
+    public void forget(GlobalTransaction transaction) {
+        table.byGid.remove(transaction.gid());
+    }
+
+    /// What is put from now on is all there is. Apply thread.
+    public void clear() {
+        changes.clear();
+        table = new Table();
+    }
+
+    /// As it was put last. Apply thread.
+    public @Nullable GlobalTransaction applied(String gid) {
+        Place place = table.byGid.get(gid);
+        return place == null ? null : place.applied;
+    }
+
+    /// The same of one that has not ended.
+    public @Nullable GlobalTransaction appliedOpen(long number) {
+        Place place = table.open.get(number);
+        return place == null ? null : place.applied;
+    }
+
+    /// The same of all that have not ended, in no order.
+    public Stream<GlobalTransaction> appliedOpen() {
+        return table.open.values().stream().map(place -> place.applied);
+    }
+
+    /// The same of all.
+    public Stream<GlobalTransaction> applied() {
+        return table.byGid.values().stream().map(place -> place.applied);
+    }
+
+    /// Apply thread.
+    public void publish() {
+        for (Change change : changes) {
+            change.place.shown = change.to;
+        }
+        if (shown != table) {
+            shown = table;
+        }
+        for (Change change : changes) {
+            listeners.forEach(listener -> listener.accept(change.to));
+        }
+        changes.clear();
     }
 
     public @Nullable GlobalTransaction find(String gid) {
-        return shown.get(gid);
+        Place place = shown.byGid.get(gid);
+        return place == null ? null : place.shown;
     }
 
-    /// In no order; may change while it is looked at.
+    /// In no order; each as it was at some moment of the call.
     public Collection<GlobalTransaction> all() {
-        return shown.values();
+        return shown(shown.byGid.values()).toList();
+    }
+
+    /// As [#all], of those that have not ended.
+    public Collection<GlobalTransaction> open() {
+        return shown(shown.open.values()).filter(each -> !each.hasEnded()).toList();
+    }
+
+    private static Stream<GlobalTransaction> shown(Collection<Place> places) {
+        return places.stream().map(place -> place.shown).filter(Objects::nonNull);
     }
 }

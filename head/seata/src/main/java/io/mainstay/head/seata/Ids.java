@@ -1,6 +1,7 @@
 package io.mainstay.head.seata;
 
 import io.mainstay.platform.Clock;
+import io.mainstay.transactions.api.Transactions;
 
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -12,25 +13,26 @@ final class Ids {
     private static final int COUNT_BITS = 20;
 
     private final Clock clock;
-    private final String address;
+    private final String prefix;
     private final AtomicLong last = new AtomicLong();
 
     /// @param address `host:port` of this node, which clients expect in front of a transaction's number
     Ids(Clock clock, String address) {
         this.clock = clock;
-        this.address = address;
+        this.prefix = address + ":";
     }
 
-    String xid() {
-        return address + ":" + next();
+    String xid(Transactions transactions) {
+        return transactions.newGid(prefix, take(Transactions.GID_NUMBERS));
     }
 
     long branch() {
-        return next();
+        return take(1);
     }
 
-    private long next() {
+    /// The first of so many.
+    private long take(int count) {
         long now = clock.wallMs() << COUNT_BITS;
-        return last.updateAndGet(before -> Math.max(before + 1, now));
+        return last.updateAndGet(before -> Math.max(before + 1, now) + count - 1) - count + 1;
     }
 }

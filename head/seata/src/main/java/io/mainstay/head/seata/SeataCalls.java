@@ -137,7 +137,7 @@ final class SeataCalls {
     }
 
     private void begin(Asked.Begin begin, String application, Consumer<byte[]> done) {
-        String xid = transactions.newGid(ids::xid);
+        String xid = ids.xid(transactions);
         transactions.prepareNew(
                 draft(xid, Math.max(1, begin.timeoutMs()), begin.name(), application),
                 outcome ->

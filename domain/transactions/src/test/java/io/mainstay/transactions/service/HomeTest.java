@@ -1,0 +1,38 @@
+package io.mainstay.transactions.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.transactions.api.Transactions;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.stream.LongStream;
+
+class HomeTest {
+
+    private static final String PREFIX = "knötchen-9:8091:";
+
+    private final SlotMap slots = SlotMap.over(GroupKind.QUEUES, 8);
+
+    @Test
+    void aNameIsTheFirstOfItsNumbersThatBelongsToTheGroup() {
+        for (long first = 1_000; first < 9_000; first += 7) {
+            int wanted = slots.groupOfSlot((int) (first % 8));
+            String expected =
+                    LongStream.range(first, first + Transactions.GID_NUMBERS)
+                            .mapToObj(number -> PREFIX + number)
+                            .filter(name -> slots.groupOf("", name) == wanted)
+                            .findFirst()
+                            .orElse(PREFIX + first);
+            assertThat(Home.name(slots, wanted, PREFIX, first)).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void whereNoneDoesItIsTheFirst() {
+        assertThat(Home.name(slots, 123_456, PREFIX, 5_000)).isEqualTo(PREFIX + 5_000);
+        assertThat(Home.name(slots, 123_456, "9", 998)).isEqualTo("9998");
+    }
+}
