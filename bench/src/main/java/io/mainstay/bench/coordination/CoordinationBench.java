@@ -1,6 +1,7 @@
 package io.mainstay.bench.coordination;
 
 import io.mainstay.bench.changes.ZooKeeperServer;
+import io.mainstay.bench.process.Medians;
 import io.mainstay.bench.process.ServerProcess;
 
 import picocli.CommandLine.Command;
@@ -118,11 +119,13 @@ public final class CoordinationBench implements Callable<Integer> {
 
     private void three(Path work) throws Exception {
         System.out.printf("%nthree servers%n");
-        try (Ensemble nodes = Ensemble.ofNodes(java, serverClasspath, work)) {
-            new LeaderLoss(seconds, warmUp, rounds).run(nodes);
-        }
-        try (Ensemble zooKeepers = new ZooKeeperEnsemble(java, benchClasspath, work)) {
-            new LeaderLoss(seconds, warmUp, rounds).run(zooKeepers);
+        try (Ensemble nodes = Ensemble.ofNodes(java, serverClasspath, work);
+                Ensemble zooKeepers = new ZooKeeperEnsemble(java, benchClasspath, work)) {
+            new ThreeServers(seconds, warmUp, rounds).run(List.of(nodes, zooKeepers));
+            for (int round = 0; round < rounds; round++) {
+                LeaderLoss.run(nodes);
+                LeaderLoss.run(zooKeepers);
+            }
         }
     }
 
@@ -138,6 +141,7 @@ public final class CoordinationBench implements Callable<Integer> {
                 "p50 us",
                 "p99 us",
                 "p99.9 us");
+        Medians medians = new Medians();
         for (String what : changes) {
             for (int count : clients) {
                 for (int window : windows) {
@@ -147,12 +151,13 @@ public final class CoordinationBench implements Callable<Integer> {
                     }
                     for (int round = 0; round < rounds; round++) {
                         for (ServerProcess server : servers) {
-                            measure(server, new Load(what, count, window, seconds));
+                            measure(server, new Load(what, count, window, seconds), medians);
                         }
                     }
                 }
             }
         }
+        medians.print("CPU us each");
     }
 
     private ServerProcess node(Path work) throws IOException, InterruptedException {
@@ -176,10 +181,14 @@ public final class CoordinationBench implements Callable<Integer> {
         return ServerProcess.started("ZooKeeper", command, port, work.resolve("zookeeper.log"));
     }
 
-    private static void measure(ServerProcess server, Load load) throws Exception {
+    private static void measure(ServerProcess server, Load load, Medians medians) throws Exception {
         double before = server.cpuSeconds();
         Load.Result result = load.run(server.port());
-        double cpu = server.cpuSeconds() - before;
+        double each = (server.cpuSeconds() - before) * 1e6 / result.requests();
+        medians.add(
+                "%s, %d x %d".formatted(load.what(), load.clients(), load.window()),
+                server.name(),
+                each);
         System.out.printf(
                 "%-7s %7d %6d  %-9s %,9.0f %12.1f %,8d %,8d %,8d%n",
                 load.what(),
@@ -187,7 +196,7 @@ public final class CoordinationBench implements Callable<Integer> {
                 load.window(),
                 server.name(),
                 result.requests() / result.seconds(),
-                cpu * 1e6 / result.requests(),
+                each,
                 result.at(0.5),
                 result.at(0.99),
                 result.at(0.999));

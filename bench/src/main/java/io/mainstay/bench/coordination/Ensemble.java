@@ -1,14 +1,21 @@
 package io.mainstay.bench.coordination;
 
 import io.mainstay.bench.registry.ClusterNodes;
+import io.mainstay.bench.registry.ProcessUse;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /// Three servers that keep one tree together, numbered from 0.
 interface Ensemble extends AutoCloseable {
 
     int SIZE = 3;
+
+    /// Between two questions who leads.
+    int AGAIN_MS = 20;
 
     String name();
 
@@ -24,6 +31,31 @@ interface Ensemble extends AutoCloseable {
 
     @Override
     void close();
+
+    /// By the word `srvr`, which both sorts of servers answer.
+    default int leader() throws IOException, InterruptedException {
+        while (true) {
+            for (int i = 0; i < SIZE; i++) {
+                try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(i))) {
+                    socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+                    byte[] answer = socket.getInputStream().readAllBytes();
+                    if (new String(answer, StandardCharsets.US_ASCII).contains("Mode: leader")) {
+                        return i;
+                    }
+                }
+            }
+            Thread.sleep(AGAIN_MS);
+        }
+    }
+
+    /// Of all of them since their start.
+    default double cpuSeconds() throws IOException {
+        double all = 0;
+        for (int i = 0; i < SIZE; i++) {
+            all += ProcessUse.cpuSeconds(pid(i));
+        }
+        return all;
+    }
 
     static Ensemble ofNodes(String java, String classpath, Path work)
             throws IOException, InterruptedException {

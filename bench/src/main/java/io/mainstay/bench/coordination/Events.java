@@ -3,67 +3,65 @@ package io.mainstay.bench.coordination;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
-/// Hears of one change for many sessions, on one thread: as little as can be of what is measured is the clients' work.
+/// Finds out when the last of many sessions has heard of one change, with next to no work while the server tells them: clients on other machines would take none of its
+/// processors either.
+///
+/// It looks at one session until that is told, then at the next, in an order that no server knows. So it is held up again and again until all but a few are told, and
+/// does most of its reading afterwards.
 final class Events implements AutoCloseable {
 
     private static final int MOST_BYTES = 4_096;
-    private static final long PATIENCE_MS = 60_000;
+    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long LOOK_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private final List<Line> lines;
-    private final Selector selector = Selector.open();
     private final ByteBuffer event = ByteBuffer.allocateDirect(MOST_BYTES);
 
     /// @param lines have no request without an answer, and are not used otherwise until this is closed
     Events(List<Line> lines) throws IOException {
-        this.lines = lines;
+        this.lines = new ArrayList<>(lines);
+        Collections.shuffle(this.lines, new Random(lines.size()));
         for (Line line : lines) {
             line.channel().configureBlocking(false);
-            line.channel().register(selector, SelectionKey.OP_READ, line);
         }
     }
 
-    /// When the first and the last session were told.
-    ///
-    /// @param first by [System#nanoTime]
-    /// @param last likewise
-    record Told(long first, long last) {}
-
-    /// Waits until each of them was told.
-    Told await() throws IOException {
-        long first = 0;
-        for (int left = lines.size(); left > 0; ) {
-            if (selector.select(PATIENCE_MS) == 0) {
-                throw new IOException(left + " sessions were not told of a change");
+    /// Waits until each of them was told; returns when the last one was that had to be waited for, by [System#nanoTime].
+    long await() throws IOException {
+        long began = System.nanoTime();
+        long last = began;
+        for (Line line : lines) {
+            while (!take(line)) {
+                LockSupport.parkNanos(LOOK_NANOS);
+                last = System.nanoTime();
+                if (last - began > PATIENCE_NANOS) {
+                    throw new IOException("a session was not told of a change");
+                }
             }
-            first = first == 0 ? System.nanoTime() : first;
-            left -= selector.selectedKeys().size();
-            for (SelectionKey key : selector.selectedKeys()) {
-                take((Line) key.attachment());
-                key.interestOps(0);
-            }
-            selector.selectedKeys().clear();
         }
-        return new Told(first, System.nanoTime());
+        return last;
     }
 
-    private void take(Line line) throws IOException {
-        event.clear();
-        if (line.channel().read(event) < 0) {
+    private boolean take(Line line) throws IOException {
+        int bytes = line.channel().read(event.clear());
+        if (bytes < 0) {
             throw new EOFException("a session ended");
         }
-        if (event.position() < Integer.BYTES
-                || event.getInt(0) + Integer.BYTES != event.position()) {
+        if (bytes > 0 && (bytes < Integer.BYTES || event.getInt(0) + Integer.BYTES != bytes)) {
             throw new IOException("something else came than one event");
         }
+        return bytes > 0;
     }
 
     @Override
     public void close() throws IOException {
-        selector.close();
         for (Line line : lines) {
             line.channel().configureBlocking(true);
         }

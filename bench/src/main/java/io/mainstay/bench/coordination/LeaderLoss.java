@@ -1,80 +1,26 @@
 package io.mainstay.bench.coordination;
 
-import io.mainstay.bench.registry.ProcessUse;
-
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Three servers: changes and reads at their leader, then that is killed while a stock client writes. How long it could not, and whether sessions ended.
-///
-/// @param warmUp seconds of each load before it is measured
-record LeaderLoss(int seconds, int warmUp, int rounds) {
+/// The leader of three servers is killed while a stock client writes: how long it could not, and whether sessions ended.
+final class LeaderLoss {
 
     private static final int SESSION_MS = 10_000;
-    private static final int CLIENTS = 16;
-    private static final int SERVERS_WARM_UP = 4;
     private static final int QUIET_MS = 2_000;
     private static final int PAUSE_MS = 5;
-    private static final int AGAIN_MS = 20;
 
-    void run(Ensemble servers) throws Exception {
-        for (String what : List.of("set", "create", "get")) {
-            // Compiled code is what is compared. Three JVMs take long for the way of a change.
-            int warming = what.equals("set") ? SERVERS_WARM_UP * warmUp : warmUp;
-            new Load(what, CLIENTS, 1, warming).run(servers.port(leader(servers)));
-            int leader = leader(servers);
-            double before = cpuSeconds(servers);
-            Load.Result result = new Load(what, CLIENTS, 1, seconds).run(servers.port(leader));
-            System.out.printf(
-                    "%-9s %-7s %,9.0f each s %10.1f CPU us each, of all three%n",
-                    servers.name(),
-                    what,
-                    result.requests() / result.seconds(),
-                    (cpuSeconds(servers) - before) * 1e6 / result.requests());
-        }
-        for (int round = 0; round < rounds; round++) {
-            lose(servers);
-        }
-    }
+    private LeaderLoss() {}
 
-    private static double cpuSeconds(Ensemble servers) throws IOException {
-        double all = 0;
-        for (int i = 0; i < Ensemble.SIZE; i++) {
-            all += ProcessUse.cpuSeconds(servers.pid(i));
-        }
-        return all;
-    }
-
-    /// By the word `srvr`, which both sorts of servers answer.
-    private static int leader(Ensemble servers) throws IOException, InterruptedException {
-        while (true) {
-            for (int i = 0; i < Ensemble.SIZE; i++) {
-                try (Socket socket =
-                        new Socket(InetAddress.getLoopbackAddress(), servers.port(i))) {
-                    socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-                    byte[] answer = socket.getInputStream().readAllBytes();
-                    if (new String(answer, StandardCharsets.US_ASCII).contains("Mode: leader")) {
-                        return i;
-                    }
-                }
-            }
-            Thread.sleep(AGAIN_MS);
-        }
-    }
-
-    private static void lose(Ensemble servers) throws Exception {
+    static void run(Ensemble servers) throws Exception {
         List<String> addresses = new ArrayList<>();
         for (int i = 0; i < Ensemble.SIZE; i++) {
             addresses.add("127.0.0.1:" + servers.port(i));
@@ -95,7 +41,7 @@ record LeaderLoss(int seconds, int warmUp, int rounds) {
             await(written, System.nanoTime());
             Thread.sleep(QUIET_MS);
             longest.set(0);
-            int leader = leader(servers);
+            int leader = servers.leader();
             long killed = System.nanoTime();
             servers.kill(leader);
             await(written, killed);

@@ -1,5 +1,6 @@
 package io.mainstay.bench.coordination;
 
+import io.mainstay.bench.process.Medians;
 import io.mainstay.bench.process.ServerProcess;
 
 import java.io.IOException;
@@ -27,16 +28,17 @@ record WatchFanOut(List<Integer> counts, int rounds) {
     void run(List<ServerProcess> servers) throws Exception {
         System.out.printf("%none change that many sessions watch%n");
         System.out.printf(
-                "%-9s %9s %14s %14s %12s%n",
-                "server", "watchers", "first told ms", "last told ms", "CPU us each");
+                "%-9s %9s %14s %12s%n", "server", "watchers", "last told ms", "CPU us each");
+        Medians medians = new Medians();
         for (int count : counts) {
             for (ServerProcess server : servers) {
-                run(server, count);
+                run(server, count, medians);
             }
         }
+        medians.print("ms until the last is told");
     }
 
-    private void run(ServerProcess server, int count) throws Exception {
+    private void run(ServerProcess server, int count, Medians medians) throws Exception {
         String path = "/watched" + count;
         List<Line> watchers = new ArrayList<>();
         try (Line writer = new Line(server.port());
@@ -50,9 +52,12 @@ record WatchFanOut(List<Integer> counts, int rounds) {
             }
             for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
                 arm(few, watchers, path);
-                String told = round(server, writer, path, watchers, few);
+                double before = server.cpuSeconds();
+                double ms = round(writer, path, watchers, few);
+                double each = (server.cpuSeconds() - before) * 1e6 / count;
                 if (round >= 0) {
-                    System.out.println(told);
+                    System.out.printf("%-9s %,9d %14.1f %12.1f%n", server.name(), count, ms, each);
+                    medians.add("%,d watchers".formatted(count), server.name(), ms);
                 }
             }
         } finally {
@@ -83,16 +88,11 @@ record WatchFanOut(List<Integer> counts, int rounds) {
         line.answer();
     }
 
-    /// Returns its line of the table.
-    private static String round(
-            ServerProcess server,
-            Line writer,
-            String path,
-            List<Line> watchers,
-            ExecutorService threads)
+    /// Returns the milliseconds until the last one was told.
+    private static double round(
+            Line writer, String path, List<Line> watchers, ExecutorService threads)
             throws Exception {
         try (Events events = new Events(watchers)) {
-            double before = server.cpuSeconds();
             Future<Long> change =
                     threads.submit(
                             () -> {
@@ -103,15 +103,8 @@ record WatchFanOut(List<Integer> counts, int rounds) {
                                 writer.answer();
                                 return began;
                             });
-            Events.Told told = events.await();
-            long began = change.get();
-            return "%-9s %,9d %14.1f %14.1f %12.1f"
-                    .formatted(
-                            server.name(),
-                            watchers.size(),
-                            (told.first() - began) / 1e6,
-                            (told.last() - began) / 1e6,
-                            (server.cpuSeconds() - before) * 1e6 / watchers.size());
+            long last = events.await();
+            return (last - change.get()) / 1e6;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.mainstay.bench.log;
 
 import io.mainstay.bench.log.TopicClient.Done;
+import io.mainstay.bench.process.Medians;
 import io.mainstay.bench.process.ServerProcess;
 
 import picocli.CommandLine.Command;
@@ -51,7 +52,7 @@ public final class KafkaBench implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             description =
-                    "seconds of writes of each size before anything is measured, and half as many of reads (default: ${DEFAULT-VALUE})")
+                    "seconds of writes of each size before anything is measured, and half as many of reads and of both (default: ${DEFAULT-VALUE})")
     private int warmUp = 15;
 
     @Option(
@@ -67,8 +68,8 @@ public final class KafkaBench implements Callable<Integer> {
             names = "--only",
             split = ",",
             description =
-                    "write: records in and out; catch-up: a long topic from its beginning; partitions: a lone record before and after there are very many partitions (default: all)")
-    private List<String> only = List.of("write", "catch-up", "partitions");
+                    "write: records in, then out; both: in and out at the same time; catch-up: a long topic from its beginning; partitions: a lone record before and after there are very many partitions (default: all)")
+    private List<String> only = List.of("write", "both", "catch-up", "partitions");
 
     @Option(
             names = "--catch-up-mib",
@@ -108,7 +109,7 @@ public final class KafkaBench implements Callable<Integer> {
             for (TopicClient client : clients) {
                 warmUp(client);
             }
-            if (only.contains("write")) {
+            if (only.contains("write") || only.contains("both")) {
                 writeAndRead(clients);
             }
             if (only.contains("catch-up")) {
@@ -150,6 +151,9 @@ public final class KafkaBench implements Callable<Integer> {
             do {
                 client.read(topic, partitions);
             } while (System.nanoTime() < end);
+            if (only.contains("both")) {
+                both(client, size, Math.max(1, warmUp / 2));
+            }
         }
     }
 
@@ -163,23 +167,48 @@ public final class KafkaBench implements Callable<Integer> {
         System.out.printf(
                 "%n%-6s %6s  %-16s %12s %9s %17s%n",
                 "what", "bytes", "server", "records/s", "MB/s", "CPU-s per million");
+        Medians medians = new Medians();
         for (int size : sizes) {
             for (int round = 0; round < rounds; round++) {
                 for (TopicClient client : clients) {
-                    String topic = topic(client, partitions);
-                    show(
-                            "write",
-                            size,
-                            client,
-                            client.write(
-                                    topic, partitions, size, seconds, Long.MAX_VALUE, USUAL_BATCH));
-                    show("read", size, client, client.read(topic, partitions));
+                    turn(client, size, medians);
                 }
             }
         }
+        medians.print("CPU-s per million");
     }
 
-    private static void show(String what, int size, TopicClient client, Done done) {
+    private void turn(TopicClient client, int size, Medians medians) throws Exception {
+        if (only.contains("write")) {
+            String topic = topic(client, partitions);
+            Done written =
+                    client.write(topic, partitions, size, seconds, Long.MAX_VALUE, USUAL_BATCH);
+            show("write", size, client, written, medians);
+            show("read", size, client, read(client, topic), medians);
+        }
+        if (only.contains("both")) {
+            show("both", size, client, both(client, size, seconds), medians);
+        }
+    }
+
+    private Done both(TopicClient client, int size, int forSeconds) throws Exception {
+        String topic = topic(client, partitions);
+        return client.writeAndRead(topic, partitions, size, forSeconds, USUAL_BATCH);
+    }
+
+    /// From its beginning, again and again for as long as a write takes: one pass is over in a second or two, in which a server still does what follows from the write.
+    private Done read(TopicClient client, String topic) throws IOException {
+        Done all = client.read(topic, partitions);
+        while (all.seconds() < seconds) {
+            all = all.and(client.read(topic, partitions));
+        }
+        return all;
+    }
+
+    private static void show(
+            String what, int size, TopicClient client, Done done, Medians medians) {
+        double perMillion = done.cpuSeconds() * 1e6 / done.records();
+        medians.add("%s, %,d bytes".formatted(what, size), client.server().name(), perMillion);
         System.out.printf(
                 "%-6s %,6d  %-16s %,12.0f %9.1f %17.2f%n",
                 what,
@@ -187,7 +216,7 @@ public final class KafkaBench implements Callable<Integer> {
                 client.server().name(),
                 done.records() / done.seconds(),
                 done.bytes() / done.seconds() / 1e6,
-                done.cpuSeconds() * 1e6 / done.records());
+                perMillion);
     }
 
     private void catchUp(List<TopicClient> clients, Path work) throws Exception {
@@ -208,7 +237,7 @@ public final class KafkaBench implements Callable<Integer> {
                     client.write(
                             topic, partitions, RECORD_BYTES, Integer.MAX_VALUE, bytes, LARGE_BATCH);
             for (int round = 0; round < rounds; round++) {
-                Done read = client.read(topic, partitions);
+                Done read = read(client, topic);
                 System.out.printf(
                         "%-16s %12.1f %12.2f %12.1f %12.2f%n",
                         client.server().name(),

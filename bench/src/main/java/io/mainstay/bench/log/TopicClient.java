@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -33,7 +34,16 @@ record TopicClient(ServerProcess server) {
     private static final long BUFFER_BYTES = 8L << 20;
 
     /// @param cpuSeconds that the server took
-    record Done(long records, long bytes, double seconds, double cpuSeconds) {}
+    record Done(long records, long bytes, double seconds, double cpuSeconds) {
+
+        Done and(Done more) {
+            return new Done(
+                    records + more.records,
+                    bytes + more.bytes,
+                    seconds + more.seconds,
+                    cpuSeconds + more.cpuSeconds);
+        }
+    }
 
     private Map<String, Object> settings() {
         Map<String, Object> settings = new HashMap<>();
@@ -94,6 +104,48 @@ record TopicClient(ServerProcess server) {
         return done(records, records * size, began, cpu);
     }
 
+    /// As [#write], while a consumer reads all of it.
+    Done writeAndRead(String topic, int partitions, int size, int seconds, int batchBytes)
+            throws IOException {
+        double cpu = server.cpuSeconds();
+        long began = System.nanoTime();
+        AtomicLong wanted = new AtomicLong(Long.MAX_VALUE);
+        CompletableFuture<Long> read =
+                CompletableFuture.supplyAsync(
+                        () -> follow(topic, partitions, wanted),
+                        task -> Thread.ofPlatform().daemon().start(task));
+        try {
+            Done written = write(topic, partitions, size, seconds, Long.MAX_VALUE, batchBytes);
+            // Each partition had one record before.
+            wanted.set(written.records() + partitions);
+            return done(read.join() - partitions, written.bytes(), began, cpu);
+        } finally {
+            wanted.set(0);
+        }
+    }
+
+    private long follow(String topic, int partitions, AtomicLong wanted) {
+        try (KafkaConsumer<byte[], byte[]> consumer = fromBeginning(topic, partitions)) {
+            long records = 0;
+            while (records < wanted.get()) {
+                records += consumer.poll(POLL).count();
+            }
+            return records;
+        }
+    }
+
+    private KafkaConsumer<byte[], byte[]> fromBeginning(String topic, int partitions) {
+        KafkaConsumer<byte[], byte[]> consumer =
+                new KafkaConsumer<>(
+                        settings(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        consumer.assign(
+                IntStream.range(0, partitions)
+                        .mapToObj(i -> new TopicPartition(topic, i))
+                        .toList());
+        consumer.seekToBeginning(consumer.assignment());
+        return consumer;
+    }
+
     private Done done(long records, long bytes, long began, double cpuBefore) throws IOException {
         return new Done(
                 records, bytes, (System.nanoTime() - began) / 1e9, server.cpuSeconds() - cpuBefore);
@@ -101,18 +153,15 @@ record TopicClient(ServerProcess server) {
 
     /// Reads a topic from its first record to its last.
     Done read(String topic, int partitions) throws IOException {
-        List<TopicPartition> all =
-                IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(topic, i)).toList();
         double cpu = server.cpuSeconds();
         long began = System.nanoTime();
         long records = 0;
         AtomicLong bytes = new AtomicLong();
-        try (KafkaConsumer<byte[], byte[]> consumer =
-                new KafkaConsumer<>(
-                        settings(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            consumer.assign(all);
-            consumer.seekToBeginning(all);
-            long end = consumer.endOffsets(all).values().stream().mapToLong(each -> each).sum();
+        try (KafkaConsumer<byte[], byte[]> consumer = fromBeginning(topic, partitions)) {
+            long end =
+                    consumer.endOffsets(consumer.assignment()).values().stream()
+                            .mapToLong(each -> each)
+                            .sum();
             while (records < end) {
                 var found = consumer.poll(POLL);
                 records += found.count();

@@ -1,5 +1,6 @@
 package io.mainstay.bench.transactions;
 
+import io.mainstay.bench.process.Medians;
 import io.mainstay.bench.process.ServerProcess;
 
 import picocli.CommandLine.Command;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,25 +132,14 @@ public final class TransactionBench implements Callable<Integer> {
         if (each > 0) {
             sides.put(SAGAS, before -> sagas(node, dtmPort, each, before));
         }
-        Map<String, Double> cpu = new HashMap<>();
+        Medians medians = new Medians();
         for (int round = 0; round < rounds; round++) {
             int before = round == 0 ? Math.max(warmUp, seconds) : seconds;
             for (Map.Entry<String, Side> side : sides.entrySet()) {
-                cpu.merge(side.getKey(), side.getValue().measure(before), Double::sum);
+                medians.add(each + " branches", side.getKey(), side.getValue().measure(before));
             }
         }
-        for (ServerProcess peer : servers.subList(1, servers.size())) {
-            double its = cpu.getOrDefault(peer.name(), Double.NaN);
-            System.out.printf(
-                    "%8d  %s takes %.1f times the node's processor time%s%n",
-                    each,
-                    peer.name(),
-                    its / cpu.getOrDefault(node.name(), Double.NaN),
-                    each == 0
-                            ? ""
-                            : ", %.1f times that of its sagas"
-                                    .formatted(its / cpu.getOrDefault(SAGAS, Double.NaN)));
-        }
+        medians.print("CPU-s per million");
     }
 
     private double sagas(ServerProcess node, int port, int each, int before) throws Exception {
