@@ -54,7 +54,13 @@ public class FieldReader {
     }
 
     public String text() {
-        return new String(bytes(), StandardCharsets.UTF_8);
+        if (!buffer.hasArray()) {
+            return new String(bytes(), StandardCharsets.UTF_8);
+        }
+        int length = count(1);
+        int from = buffer.arrayOffset() + buffer.position();
+        buffer.position(buffer.position() + length);
+        return length == 0 ? "" : new String(buffer.array(), from, length, StandardCharsets.UTF_8);
     }
 
     public byte[] bytes() {

@@ -36,7 +36,7 @@ public class FieldWriter {
     }
 
     public FieldWriter text(String value) {
-        return bytes(value.getBytes(StandardCharsets.UTF_8));
+        return value.isEmpty() ? number(0) : bytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
     public FieldWriter bytes(byte[] value) {

@@ -48,7 +48,7 @@ public final class TransactionBench implements Callable<Integer> {
             names = "--warm-up",
             description =
                     "seconds of load of each kind before a server's first measurement, since servers run for months (default: ${DEFAULT-VALUE})")
-    private int warmUp = 30;
+    private int warmUp = 45;
 
     @Option(
             names = "--threads",
@@ -94,12 +94,6 @@ public final class TransactionBench implements Callable<Integer> {
                             "seata",
                             "dtm.port=" + dtmPort,
                             "http.port=" + httpPort));
-            if (!nodeOnly) {
-                if (!syncingOnly) {
-                    servers.add(SeataServer.start(java, peerClasspath, work, false));
-                }
-                servers.add(SeataServer.start(java, peerClasspath, work, true));
-            }
             System.out.printf(
                     "%8s  %-16s %8s %10s %10s %8s %20s%n",
                     "branches",
@@ -110,7 +104,18 @@ public final class TransactionBench implements Callable<Integer> {
                     "failed",
                     "CPU-s per million");
             for (int each : branches) {
+                // Seata's file store stalls when it has much history: each load has new servers.
+                Path folder = Files.createDirectory(work.resolve("branches-" + each));
+                if (!nodeOnly && !syncingOnly) {
+                    servers.add(SeataServer.start(java, peerClasspath, folder, false));
+                }
+                if (!nodeOnly) {
+                    servers.add(SeataServer.start(java, peerClasspath, folder, true));
+                }
                 compare(servers, dtmPort, each, work);
+                while (servers.size() > 1) {
+                    servers.removeLast().close();
+                }
             }
             System.out.printf(
                     "ids of one thread of the Java library: %,.0f a second%n",

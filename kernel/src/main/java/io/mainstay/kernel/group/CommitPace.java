@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 ///
 /// | a commit | the next one waits for |
 /// |---|---|
-/// | had a third more commands than it waited for | one more |
+/// | had a seventh more commands than it waited for | one more |
 /// | waited for its whole time in vain | half as many |
 /// | came after a pause | nobody |
 ///
-/// One or two commands at a time never make it wait, nor does a single burst. It never waits for more than three quarters of what a commit has had, so some clients are at work while the
+/// One or two commands at a time never make it wait, nor does a single burst. It never waits for more than seven eighths of what a commit has had, so some clients are at work while the
 /// others are served. Linux' ext4 and MariaDB gather their commits for the same reason.
 final class CommitPace implements GroupCommit {
 
@@ -128,7 +128,7 @@ final class CommitPace implements GroupCommit {
         lastCommitAt = clock.nanoTime();
         if (!isEnough()) {
             wanted = Math.max(wanted / 2, commands * 3 / 4);
-        } else if (commands * 3 / 4 > wanted) {
+        } else if (commands * 7 / 8 > wanted) {
             wanted = Math.min(wanted + 1, ENOUGH_COMMANDS);
         } else if (commands == 1) {
             wanted = 0;

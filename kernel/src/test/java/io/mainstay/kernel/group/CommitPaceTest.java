@@ -75,7 +75,7 @@ class CommitPaceTest {
         return each;
     }
 
-    /// Twenty commands at once, again and again: then a commit waits for fifteen.
+    /// Twenty commands at once, again and again: then a commit waits for seventeen.
     private void crowd() {
         for (int round = 0; round < 20; round++) {
             for (int i = 0; i < 20; i++) {
