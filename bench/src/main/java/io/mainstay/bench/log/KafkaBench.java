@@ -222,7 +222,7 @@ public final class KafkaBench implements Callable<Integer> {
     private void catchUp(List<TopicClient> clients, Path work) throws Exception {
         long bytes = (long) catchUpMib << 20;
         System.out.printf(
-                "%na topic of %,d MiB, %,d partitions, batches of %,d bytes%n%-16s %12s %12s %12s %12s%n",
+                "%na topic of %,d MiB, %,d partitions, batches of %,d bytes%n%-16s %12s %12s %12s %12s %12s %12s%n",
                 catchUpMib,
                 partitions,
                 LARGE_BATCH,
@@ -230,7 +230,10 @@ public final class KafkaBench implements Callable<Integer> {
                 "write MB/s",
                 "CPU-s per GB",
                 "read MB/s",
+                "CPU-s per GB",
+                "bare MB/s",
                 "CPU-s per GB");
+        BareReader reader = new BareReader();
         for (TopicClient client : clients) {
             String topic = topic(client, partitions);
             Done written =
@@ -238,18 +241,20 @@ public final class KafkaBench implements Callable<Integer> {
                             topic, partitions, RECORD_BYTES, Integer.MAX_VALUE, bytes, LARGE_BATCH);
             for (int round = 0; round < rounds; round++) {
                 Done read = read(client, topic);
+                Done bare = reader.read(client.server(), topic, partitions);
                 System.out.printf(
-                        "%-16s %12.1f %12.2f %12.1f %12.2f%n",
+                        "%-16s %12.1f %12.2f %12.1f %12.2f %12.1f %12.2f%n",
                         client.server().name(),
                         written.bytes() / written.seconds() / 1e6,
                         written.cpuSeconds() * 1e9 / written.bytes(),
                         read.bytes() / read.seconds() / 1e6,
-                        read.cpuSeconds() * 1e9 / read.bytes());
+                        read.cpuSeconds() * 1e9 / read.bytes(),
+                        bare.bytes() / bare.seconds() / 1e6,
+                        bare.cpuSeconds() * 1e9 / bare.bytes());
             }
         }
         System.out.printf(
-                "%-16s %12s %12s %12.1f%n",
-                "the page cache", "", "", bytes / PageCache.send(work, bytes) / 1e6);
+                "%-68s %12.1f%n", "the page cache", bytes / PageCache.send(work, bytes) / 1e6);
     }
 
     private void manyPartitions(List<TopicClient> clients) throws Exception {
