@@ -85,7 +85,7 @@ final class Turns {
 
     private long commitAt;
 
-    /// When a guest comes again for such commands: its own timer wakes nobody as long as they are enough before. Likewise.
+    /// When a guest comes again for such commands: its own timer wakes nobody as long as they are enough before. In the past if none does. Likewise.
     private long guestDueAt;
 
     /// @param hosted groups with a member here; more may come
@@ -185,7 +185,9 @@ final class Turns {
 
     /// Commands wait, and no guest comes when their time is over.
     private boolean nobodyCommits() {
-        return gathers && Math.abs(commitAt - guestDueAt) > EXACT_NANOS;
+        return gathers
+                && (Math.abs(commitAt - guestDueAt) > EXACT_NANOS
+                        || guestDueAt - platform.clock().nanoTime() <= 0);
     }
 
     /// A turn of the driver on a thread that proposed something, see [RaftGroup#proposeInTurns].
@@ -207,6 +209,7 @@ final class Turns {
     private boolean keepsTimeOfCommit() {
         if (!gathers) {
             driver.guestStaysAway();
+            guestDueAt = commitAt;
         } else if (nobodyCommits()) {
             if (!driver.guestComesAgain(commitAt - platform.clock().nanoTime())) {
                 return commitAt - driverDueAt >= -EXACT_NANOS;

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
@@ -99,6 +101,27 @@ class TurnsTest {
         channel.advanceTimeBy(RaftGroups.USUAL_COMMIT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
         channel.runPendingTasks();
         assertThat(answered).isEqualTo(11);
+    }
+
+    /// On a disk that takes no time one commit is due when the one before it was.
+    @Test
+    void theTimerOfOneCommitDoesNotCountForTheNext() {
+        Turns turns = node.groups.turns;
+        EmbeddedChannel channel = new EmbeddedChannel();
+        channel.freezeTime();
+        turns.driver.taken();
+        turns.driver.invite(channel.eventLoop());
+        List<Integer> proposed = new ArrayList<>();
+        for (int commands : List.of(16, 16, 16, 16, 1, 16, 1)) {
+            turns.commits.join(commands, 100, () -> proposed.add(commands));
+            channel.runPendingTasks();
+        }
+        assertThat(proposed).hasSize(6);
+
+        node.clock.advance(RaftGroups.USUAL_COMMIT_DELAY);
+        channel.advanceTimeBy(RaftGroups.USUAL_COMMIT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+        channel.runPendingTasks();
+        assertThat(proposed).hasSize(7);
     }
 
     @Test
