@@ -75,6 +75,12 @@ class TurnsTest {
         assertThat(behind).isCompletedWithValueMatching(Outcome.Applied.class::isInstance);
     }
 
+    private void passTheDelay(EmbeddedChannel channel) {
+        node.clock.advance(RaftGroups.USUAL_COMMIT_DELAY);
+        channel.advanceTimeBy(RaftGroups.USUAL_COMMIT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+        channel.runPendingTasks();
+    }
+
     @Test
     void aThreadWithTimersKeepsTheTimeOfItsCommit() {
         Turns turns = node.groups.turns;
@@ -97,9 +103,7 @@ class TurnsTest {
         assertThat(turns.driver.inTurn(turns::driveAgain))
                 .isGreaterThan(RaftGroups.USUAL_COMMIT_DELAY.toNanos());
 
-        node.clock.advance(RaftGroups.USUAL_COMMIT_DELAY);
-        channel.advanceTimeBy(RaftGroups.USUAL_COMMIT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
-        channel.runPendingTasks();
+        passTheDelay(channel);
         assertThat(answered).isEqualTo(11);
     }
 
@@ -118,9 +122,7 @@ class TurnsTest {
         }
         assertThat(proposed).hasSize(6);
 
-        node.clock.advance(RaftGroups.USUAL_COMMIT_DELAY);
-        channel.advanceTimeBy(RaftGroups.USUAL_COMMIT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
-        channel.runPendingTasks();
+        passTheDelay(channel);
         assertThat(proposed).hasSize(7);
     }
 
