@@ -9,6 +9,7 @@ import io.mainstay.registry.lease.Probe.Verdict;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Set;
 
 /// The lease of one registration. Beats come from any thread; all else belongs to the thread of the [LeaseDecider].
 ///
@@ -47,11 +48,14 @@ public final class LeaseSlot {
 
     private volatile long lastBeat;
 
-    // Who spoke for the instance, when, and when another node took it over from a session.
+    // Who spoke for the instance, when, and when it was last spoken for after a beat was overdue.
     private volatile Origin origin = Origin.UNKNOWN;
     private volatile long spokenAt;
+    private volatile long backAt;
+
+    // When another node took it over from a session, and the node of that session; 0 if none did.
     private volatile long movedAt;
-    private volatile boolean moved;
+    private volatile int movedFrom;
 
     private volatile boolean isToBeTold;
 
@@ -86,6 +90,7 @@ public final class LeaseSlot {
         this.durationNanos = lease.durationMs() * NANOS;
         this.lastBeat = nowNanos;
         this.spokenAt = nowNanos;
+        this.backAt = nowNanos - 2 * intervalNanos;
     }
 
     public InstanceKey key() {
@@ -133,6 +138,9 @@ public final class LeaseSlot {
     /// @param node raft id of the node that heard it
     /// @param atNanos when it did
     public void heardFrom(Origin speaker, int node, long atNanos) {
+        if (atNanos - dueNanos(spokenAt) > 0) {
+            backAt = atNanos;
+        }
         if (origin.is(speaker, node)) {
             spokenAt = later(spokenAt, atNanos);
             return;
@@ -145,8 +153,8 @@ public final class LeaseSlot {
                     return;
                 }
                 if (before.node() != 0 && !before.session().isEmpty()) {
-                    moved = true;
                     movedAt = atNanos;
+                    movedFrom = before.node();
                 }
             }
             origin = speaker.at(node);
@@ -158,19 +166,33 @@ public final class LeaseSlot {
     void follow(LeaseSlot former) {
         origin = former.origin;
         spokenAt = former.spokenAt;
-        moved = former.moved;
+        backAt = former.backAt;
         movedAt = former.movedAt;
+        movedFrom = former.movedFrom;
+    }
+
+    /// Whether all that was heard last may be beats that waited in a socket which the client has left since: they came at once, after a silence.
+    public boolean mayBeStale() {
+        return spokenAt - dueNanos(backAt) < 0;
+    }
+
+    /// Whether its beats may come through one of `nodes`: the one that heard it last, or the one before while the last has heard no more than a moment's worth.
+    boolean mayBeatAt(Set<Integer> nodes) {
+        return nodes.contains(node())
+                || nodes.contains(movedFrom) && spokenAt - dueNanos(movedAt) < 0;
     }
 
     /// The node that heard it is gone: whoever speaks next holds the lease.
     void leaveNode() {
         origin = origin.at(0);
+        movedFrom = 0;
     }
 
     /// Whether the end of a session is the end of this instance. Where another node took it over a moment ago, words of the two may have crossed: then the next
     /// beat or the end of the lease tells.
     public boolean endsWith(Holder session, long nowNanos) {
-        return origin.holder().equals(session) && !(moved && nowNanos - dueNanos(movedAt) < 0);
+        return origin.holder().equals(session)
+                && !(movedFrom != 0 && nowNanos - dueNanos(movedAt) < 0);
     }
 
     /// Whether other nodes are to be told of a beat for the first time since [#told].

@@ -116,7 +116,7 @@ public final class OtherNodes {
             clocks.keySet().removeAll(gone);
             for (ServiceLeases service : services) {
                 for (LeaseSlot slot : service.byInstanceId().values()) {
-                    if (gone.contains(slot.node())) {
+                    if (slot.mayBeatAt(gone)) {
                         slot.graceAfter(GONE_MS * NANOS, now);
                         // Else a node that comes and goes would keep its dead alive.
                         slot.leaveNode();

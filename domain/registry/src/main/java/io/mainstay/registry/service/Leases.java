@@ -121,11 +121,19 @@ final class Leases {
                         key, registration, isOurs ? new Holder(self, session.session()) : session);
         if (others == null || others.isAlone()) {
             evictEnded(end);
+        } else if (isOurs && mayBeStale(key)) {
+            LOG.debug("The session of {} ended just after a silence; its lease decides", key);
         } else if (leads(ServiceName.of(key))) {
             events.add(() -> ends.add(end));
         } else if (isOurs) {
             others.ended(key, registration, session.session());
         }
+    }
+
+    /// Then its client may have gone to a node that is not heard at the moment.
+    private boolean mayBeStale(InstanceKey key) {
+        LeaseSlot slot = table.find(key);
+        return slot != null && slot.mayBeStale();
     }
 
     private void evictEnded(SessionEnds.End end) {

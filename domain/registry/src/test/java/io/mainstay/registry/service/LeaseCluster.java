@@ -207,6 +207,11 @@ final class LeaseCluster {
     /// Its raft groups get other leaders, and its clients look for other nodes.
     void kill(int id, int successor) {
         dead.add(id);
+        cutOff(id, successor);
+    }
+
+    /// It reaches no other node until the link is healed, and its raft groups get another leader.
+    void cutOff(int id, int successor) {
         for (int other : nodes.keySet()) {
             link.cut(id, other);
             link.cut(other, id);
@@ -228,22 +233,31 @@ final class LeaseCluster {
     }
 
     void endSession(Client client, int at) {
+        endSession(client, at, client.session);
+    }
+
+    void endSession(Client client, int at, String session) {
         LeaseSlot slot = node(at).table.find(client.key);
         node(at).leases
                 .sessionEnded(
-                        client.key,
-                        slot == null ? 0 : slot.registration(),
-                        new Holder(0, client.session));
+                        client.key, slot == null ? 0 : slot.registration(), new Holder(0, session));
     }
 
     private void beat(Client client) {
-        Node node = node(client.node);
-        LeaseSlot slot = node.table.find(client.key);
-        if (slot != null && slot.beat(node.own.nanoTime())) {
+        if (hear(client.node, client, client.session)) {
             client.lastBeat = now();
-            Origin from = new Origin(client.address);
-            node.leases.heard(slot, from.by(new Holder(0, client.session)));
         }
+    }
+
+    /// A node reads a beat of a session, which may have waited in its socket; false if there is no lease.
+    boolean hear(int at, Client client, String session) {
+        Node node = node(at);
+        LeaseSlot slot = node.table.find(client.key);
+        if (slot == null || !slot.beat(node.own.nanoTime())) {
+            return false;
+        }
+        node.leases.heard(slot, new Origin(client.address).by(new Holder(0, session)));
+        return true;
     }
 
     void run(long ms) {

@@ -139,10 +139,7 @@ class LeaseClusterTest {
             client.session = session + "b";
             client.nextBeat = cluster.now();
             cluster.run(graceMs + 100);
-            String now = client.session;
-            client.session = session;
-            cluster.endSession(client, before);
-            client.session = now;
+            cluster.endSession(client, before, session);
         }
         cluster.run(20_000);
         assertThat(cluster.evictedAt).isEmpty();
@@ -175,11 +172,58 @@ class LeaseClusterTest {
         client.session = "b";
         client.nextBeat = cluster.now();
         cluster.run(100);
-        client.session = "a";
-        cluster.endSession(client, 1);
-        client.session = "b";
+        cluster.endSession(client, 1, "a");
         cluster.run(30_000);
         assertThat(cluster.evictedAt).isEmpty();
+    }
+
+    /// The client has left node 1, which stood still and then reads beats that waited in its socket. Just then node 2, which hears the client, is cut off.
+    @ParameterizedTest
+    @CsvSource({"3, 3, 300", "3, 3, -700", "2, 3, 300", "2, 3, -700", "2, 1, 300", "2, 1, -700"})
+    void beatsThatWaitedInASocketDoNotMakeTheirSessionsEndTheClients(
+            int leader, int successor, long cutBeforeMs) {
+        Client client = cluster.add(LeaseCluster.serviceIn(0, 0), "moving", SHORT, 1);
+        client.session = "a";
+        cluster.lead(0, leader);
+        cluster.run(5_000);
+        cluster.standStill(1, true);
+        cluster.run(3_000);
+        client.node = 2;
+        client.session = "b";
+        cluster.run(10_000);
+        cluster.standStill(1, false);
+        cluster.run(500);
+        if (cutBeforeMs > 0) {
+            cluster.cutOff(2, successor);
+            cluster.run(cutBeforeMs);
+        }
+        client.nextBeat = cluster.now() + 1_000;
+        cluster.hear(1, client, "a");
+        if (cutBeforeMs < 0) {
+            cluster.run(-cutBeforeMs);
+            cluster.cutOff(2, successor);
+        }
+        cluster.run(1_300);
+        cluster.endSession(client, 1, "a");
+        cluster.run(4_000);
+        cluster.link.heal();
+        cluster.run(20_000);
+        assertThat(cluster.evictedAt).isEmpty();
+    }
+
+    @Test
+    void theEndOfASessionThatHasSpokenForAWhileCountsWhileANodeIsGone() {
+        Client client = cluster.add(LeaseCluster.serviceIn(0, 0), "moving", SHORT, 3);
+        client.session = "a";
+        cluster.run(5_000);
+        cluster.kill(3, 1);
+        client.node = 2;
+        client.session = "b";
+        cluster.run(5_000);
+        client.isDead = true;
+        cluster.endSession(client, 2);
+        cluster.run(500);
+        assertThat(cluster.evictedAt).containsOnlyKeys(client.key);
     }
 
     /// Long before the next beat.

@@ -122,8 +122,6 @@ final class LeaseTrouble {
         client.session = fresh;
         client.nextBeat = cluster.now();
         cluster.run(100);
-        client.session = old;
-        cluster.endSession(client, before);
-        client.session = fresh;
+        cluster.endSession(client, before, old);
     }
 }
