@@ -475,9 +475,15 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         ephemeralCount = 0;
         locks.clear();
         filters.clear();
-        tree = TreeSnapshot.read(version, section, sessions, locks, filters);
-        tree.walk(
-                "/", (path, node) -> index(new TreeChange(TreeChange.Kind.CREATED, path, node, 0)));
+        tree =
+                TreeSnapshot.read(
+                        version,
+                        section,
+                        sessions,
+                        locks,
+                        filters,
+                        (path, node) ->
+                                index(new TreeChange(TreeChange.Kind.CREATED, path, node, 0)));
         changedSessions.addAll(sessions.keySet());
         restored = true;
     }

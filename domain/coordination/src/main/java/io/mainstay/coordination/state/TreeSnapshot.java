@@ -5,9 +5,8 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.coordination.tree.AccessList;
 import io.mainstay.coordination.tree.AccessListCodec;
-import io.mainstay.coordination.tree.TreeEdit;
+import io.mainstay.coordination.tree.TreeBuilder;
 import io.mainstay.coordination.tree.Znode;
-import io.mainstay.coordination.tree.ZnodePath;
 import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.kernel.group.StateMachine.Frozen;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
@@ -18,6 +17,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /// A tree with its sessions as bytes.
 ///
@@ -97,12 +97,14 @@ final class TreeSnapshot {
         node.children().forEach(child -> write(child, depth + 1, out, lists, sink));
     }
 
+    /// @param each gets every znode with its path, still without children, when the sessions have been read
     static ZnodeTree read(
             int version,
             ByteBuffer section,
             Map<Long, SessionState> sessions,
             LockTable locks,
-            FilterTable filters) {
+            FilterTable filters,
+            BiConsumer<String, Znode> each) {
         Check.that(
                 version >= 1 && version <= VERSION,
                 "a snapshot of coordination in version %d",
@@ -122,19 +124,15 @@ final class TreeSnapshot {
         if (version > 2) {
             filters.read(in);
         }
-        TreeEdit edit = new TreeEdit(ZnodeTree.bare(), zxid, 0);
+        TreeBuilder tree = new TreeBuilder();
         List<AccessList> lists = new ArrayList<>();
-        List<String> way = new ArrayList<>();
         int count = in.count(13);
         for (int i = 0; i < count; i++) {
             int depth = (int) in.number();
-            String name = in.text();
-            String path = depth == 0 ? ZnodePath.ROOT : ZnodePath.child(way.get(depth - 1), name);
-            way.subList(depth, way.size()).clear();
-            way.add(path);
-            edit.restore(path, readNode(name, in, lists));
+            Znode node = readNode(in.text(), in, lists);
+            each.accept(tree.add(depth, node), node);
         }
-        return edit.tree();
+        return tree.tree(zxid);
     }
 
     private static Znode readNode(String name, FieldReader in, List<AccessList> lists) {

@@ -3,6 +3,7 @@ package io.mainstay.coordination.tree;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// The children of a znode in the order of their names: an immutable B-tree. A change copies one array of at most [#MOST] references for each level; the rest is
@@ -15,6 +16,29 @@ public abstract sealed class Children {
     public static final Children NONE = new Leaf(new Znode[0]);
 
     private Children() {}
+
+    /// @param nodes at least one, in the order of their names
+    static Children ofSorted(List<Znode> nodes) {
+        Znode[] all = nodes.toArray(Znode[]::new);
+        Children[] level = new Children[Math.ceilDiv(all.length, MOST)];
+        Arrays.setAll(level, i -> new Leaf(piece(all, i)));
+        while (level.length > 1) {
+            Children[] below = level;
+            level = new Children[Math.ceilDiv(below.length, MOST)];
+            Arrays.setAll(level, i -> branch(piece(below, i)));
+        }
+        return level[0];
+    }
+
+    private static <T> T[] piece(T[] all, int number) {
+        return Arrays.copyOfRange(all, number * MOST, Math.min(all.length, (number + 1) * MOST));
+    }
+
+    private static Branch branch(Children[] parts) {
+        String[] firsts = new String[parts.length];
+        Arrays.setAll(firsts, i -> parts[i].first());
+        return new Branch(parts, firsts, count(parts));
+    }
 
     public abstract int size();
 
@@ -38,10 +62,7 @@ public abstract sealed class Children {
     /// With `child` in the place of one of the same name, if there is one.
     Children with(Znode child) {
         Children[] parts = put(child.name(), child);
-        return parts.length == 1
-                ? parts[0]
-                : new Branch(
-                        parts, new String[] {parts[0].first(), parts[1].first()}, count(parts));
+        return parts.length == 1 ? parts[0] : branch(parts);
     }
 
     private static int count(Children[] parts) {

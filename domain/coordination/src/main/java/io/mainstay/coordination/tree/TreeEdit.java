@@ -50,29 +50,11 @@ public final class TreeEdit {
         String above = ZnodePath.parent(path);
         Znode parent = present(above);
         replace(above, parent, parent.withCreated(node, zxid));
-        count(path, node);
-        changes.add(new TreeChange(TreeChange.Kind.CREATED, path, node, zxid));
-        return node;
-    }
-
-    /// Puts a znode of a snapshot in its place; its parent has been put and stays as it was written.
-    public void restore(String path, Znode node) {
-        if (path.equals(ZnodePath.ROOT)) {
-            digest += Digest.of(path, node) - Digest.of(path, root);
-            dataBytes += node.dataLength() - root.dataLength();
-            root = node.with(root.children());
-            return;
-        }
-        String above = ZnodePath.parent(path);
-        Znode parent = present(above);
-        replace(above, parent, parent.with(parent.children().with(node)));
-        count(path, node);
-    }
-
-    private void count(String path, Znode node) {
         count++;
         dataBytes += node.dataLength();
         digest += Digest.of(path, node);
+        changes.add(new TreeChange(TreeChange.Kind.CREATED, path, node, zxid));
+        return node;
     }
 
     public void delete(String path) {

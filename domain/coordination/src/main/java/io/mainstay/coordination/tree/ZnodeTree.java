@@ -15,19 +15,16 @@ public record ZnodeTree(Znode root, long zxid, long count, long dataBytes, long 
 
     /// The tree that a new cluster begins with: the root and what the tree itself keeps. Nobody made that, so it takes no numbers from sequential children.
     public static ZnodeTree empty() {
-        TreeEdit edit = new TreeEdit(bare(), 0, 0);
-        for (String path : List.of(ZnodePath.SYSTEM, ZnodePath.CONFIG, ZnodePath.QUOTA)) {
-            edit.restore(
-                    path,
-                    Znode.created(ZnodePath.name(path), new byte[0], AccessList.OPEN, 0, 0, 0));
-        }
-        return edit.tree();
+        TreeBuilder tree = new TreeBuilder();
+        tree.add(0, given(ZnodePath.ROOT));
+        tree.add(1, given(ZnodePath.SYSTEM));
+        tree.add(2, given(ZnodePath.CONFIG));
+        tree.add(2, given(ZnodePath.QUOTA));
+        return tree.tree(0);
     }
 
-    /// The root alone.
-    public static ZnodeTree bare() {
-        Znode root = Znode.created("", new byte[0], AccessList.OPEN, 0, 0, 0);
-        return new ZnodeTree(root, 0, 1, 0, Digest.of(ZnodePath.ROOT, root));
+    private static Znode given(String path) {
+        return Znode.created(ZnodePath.name(path), new byte[0], AccessList.OPEN, 0, 0, 0);
     }
 
     /// The znode with exactly that path; none if the path is no good.

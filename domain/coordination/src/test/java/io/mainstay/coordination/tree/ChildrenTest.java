@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +86,27 @@ class ChildrenTest {
                 assertThat(children.get(one.getKey())).isSameAs(one.getValue());
             }
         }
+    }
+
+    /// At the sizes where a level is full, or has one in its last array.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 63, 64, 65, 4_096, 4_097, 10_000})
+    void aListThatIsMadeAtOnceChangesAsAnyOther(int size) {
+        Random random = new Random(size);
+        TreeMap<String, Znode> model = new TreeMap<>();
+        for (int i = 0; i < size; i++) {
+            model.put("" + 2 * i, node("" + 2 * i, i));
+        }
+        Children children = Children.ofSorted(List.copyOf(model.values()));
+        assertThat(all(children)).isEqualTo(List.copyOf(model.values()));
+        for (int step = 0; step < 4 * size; step++) {
+            String name = "" + random.nextInt(-1, 2 * size);
+            assertThat(children.get(name)).isSameAs(model.get(name));
+            boolean removes = random.nextInt(4) > 0;
+            children = changed(children, model, name, removes ? null : node(name, step));
+        }
+        assertThat(children.size()).isEqualTo(model.size());
+        assertThat(all(children)).isEqualTo(List.copyOf(model.values()));
     }
 
     @Test

@@ -1,0 +1,79 @@
+package io.mainstay.coordination.tree;
+
+import io.mainstay.common.Check;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Makes a tree of znodes that come as [ZnodeTree#walk] hands them over. Each list of children is made once, when it is complete.
+public final class TreeBuilder {
+
+    /// A znode whose children are still coming.
+    private static final class Open {
+        private final String path;
+        private final Znode node;
+        private final List<Znode> children = new ArrayList<>();
+        private String lastName = "";
+
+        Open(String path, Znode node) {
+            this.path = path;
+            this.node = node;
+        }
+
+        Znode closed() {
+            return children.isEmpty() ? node : node.with(Children.ofSorted(children));
+        }
+    }
+
+    /// From the root to the znode that came last.
+    private final List<Open> way = new ArrayList<>();
+
+    private long count;
+    private long dataBytes;
+    private long digest;
+
+    /// Returns its path.
+    ///
+    /// @param depth 0 for the root, which comes first; its parent is the last znode that came with one less
+    /// @param node without children
+    /// @throws io.mainstay.common.BrokenAssumption if it has no parent, or its name is not behind that of the sibling before it
+    public String add(int depth, Znode node) {
+        Check.that(
+                depth == 0 ? count == 0 : depth > 0 && depth <= way.size(),
+                "a znode at depth %d is out of place",
+                depth);
+        String path = depth == 0 ? ZnodePath.ROOT : below(depth, node.name());
+        way.add(new Open(path, node));
+        count++;
+        dataBytes += node.dataLength();
+        digest += Digest.of(path, node);
+        return path;
+    }
+
+    private String below(int depth, String name) {
+        closeFrom(depth);
+        Open parent = way.getLast();
+        Check.that(
+                name.compareTo(parent.lastName) > 0,
+                "the children of %s are not in order",
+                parent.path);
+        parent.lastName = name;
+        return ZnodePath.child(parent.path, name);
+    }
+
+    private void closeFrom(int depth) {
+        while (way.size() > depth) {
+            Znode closed = way.removeLast().closed();
+            way.getLast().children.add(closed);
+        }
+    }
+
+    /// Of all that were added, the root at least.
+    ///
+    /// @param zxid number of its last change
+    public ZnodeTree tree(long zxid) {
+        Check.that(count > 0, "a tree without a root");
+        closeFrom(1);
+        return new ZnodeTree(way.getFirst().closed(), zxid, count, dataBytes, digest);
+    }
+}
