@@ -9,12 +9,12 @@ import io.mainstay.coordination.tree.ZnodeTree;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// The tree that readers see, and who is told when it changes.
@@ -27,27 +27,19 @@ public final class Watches implements TreeListener {
 
     private final Object lock = new Object();
 
-    /// By path: for each watcher the sum of [WatchKind#bit]s. Guarded by [#lock], as all below.
-    private final Map<String, Map<Watcher, Integer>> byPath = new HashMap<>();
-
-    private final Map<Watcher, Set<String>> paths = new HashMap<>();
-
-    /// How many watches are recursive: without one nobody looks at the parents of a change.
-    private int recursive;
+    /// Guarded by [#lock].
+    private final WatchTable table = new WatchTable();
 
     private volatile ZnodeTree tree = ZnodeTree.empty();
 
-    /// The tree of this moment.
-    public ZnodeTree tree() {
-        return tree;
-    }
+    /// Of a change that a client has heard of, perhaps before it was shown.
+    private final AtomicLong heardOf = new AtomicLong();
 
-    /// The tree of this moment, which has the change of that number: a watcher may have heard of it before it was shown, and its client must not read what was before.
-    ///
-    /// @param zxid of a [WatchEvent]
-    public ZnodeTree shown(long zxid) {
+    /// The tree of this moment. It has every change that a client [has heard of][#heardOf].
+    public ZnodeTree tree() {
+        long least = heardOf.get();
         ZnodeTree now = tree;
-        if (now.zxid() >= zxid) {
+        if (now.zxid() >= least) {
             return now;
         }
         // Whoever tells of a change shows it before it leaves.
@@ -56,10 +48,19 @@ public final class Watches implements TreeListener {
         }
     }
 
+    /// A client is about to be told of a change: from now on nobody reads what was before it. Does not wait until all watchers have their notes.
+    ///
+    /// @param zxid of a [WatchEvent]
+    public void heardOf(long zxid) {
+        if (zxid > heardOf.get()) {
+            heardOf.accumulateAndGet(zxid, Math::max);
+        }
+    }
+
     @Override
     public void changed(ZnodeTree now, List<TreeChange> changes) {
         synchronized (lock) {
-            if (!byPath.isEmpty()) {
+            if (table.count() > 0) {
                 for (TreeChange change : changes) {
                     tell(now, change);
                 }
@@ -75,9 +76,10 @@ public final class Watches implements TreeListener {
         @Nullable List<TreeChange> found = pathCount() > 0 ? now.since(tree) : null;
         synchronized (lock) {
             if (found == null) {
-                found = byPath.isEmpty() ? List.of() : now.since(tree);
+                found = table.count() == 0 ? List.of() : now.since(tree);
             }
             changed(now, found);
+            heardOf.accumulateAndGet(now.zxid(), Math::min);
         }
     }
 
@@ -85,16 +87,14 @@ public final class Watches implements TreeListener {
         String path = change.path();
         switch (change.kind()) {
             case CREATED -> {
-                tellData(event(WatchEvent.Kind.CREATED, path, change));
+                tellData(event(WatchEvent.Kind.CREATED, path, change), 0);
                 tellParent(now, path, change.zxid());
             }
             case DELETED -> {
-                WatchEvent event = event(WatchEvent.Kind.DELETED, path, change);
-                Set<Watcher> told = tellData(event);
-                tellChildren(event, told);
+                tellData(event(WatchEvent.Kind.DELETED, path, change), WatchKind.CHILDREN.bit);
                 tellParent(now, path, change.zxid());
             }
-            case DATA -> tellData(event(WatchEvent.Kind.DATA_CHANGED, path, change));
+            case DATA -> tellData(event(WatchEvent.Kind.DATA_CHANGED, path, change), 0);
         }
     }
 
@@ -104,75 +104,41 @@ public final class Watches implements TreeListener {
 
     private void tellParent(ZnodeTree now, String path, long zxid) {
         String parent = ZnodePath.parent(path);
-        if (byPath.containsKey(parent)) {
-            Znode node = now.find(parent);
-            // A parent that went as well was told of that.
-            if (node != null) {
-                tellChildren(
-                        new WatchEvent(
-                                WatchEvent.Kind.CHILDREN_CHANGED, parent, zxid, node.access()),
-                        Set.of());
-            }
+        Znode node = table.count(parent) == 0 ? null : now.find(parent);
+        // A parent that went as well was told of that.
+        if (node != null) {
+            WatchEvent event =
+                    new WatchEvent(WatchEvent.Kind.CHILDREN_CHANGED, parent, zxid, node.access());
+            int once = WatchKind.CHILDREN.bit;
+            table.fire(
+                    parent,
+                    once | WatchKind.PERSISTENT.bit,
+                    once,
+                    watcher -> watcher.changed(event));
         }
     }
 
-    /// Who watches the data of the path, and recursive watches above it.
-    private Set<Watcher> tellData(WatchEvent event) {
-        Set<Watcher> told = new HashSet<>();
-        fire(event, WatchKind.DATA, WatchKind.RECURSIVE.bit, told);
-        if (recursive > 0) {
-            for (String at = event.path(); at.length() > 1; ) {
-                at = ZnodePath.parent(at);
-                Map<Watcher, Integer> watchers = byPath.get(at);
-                if (watchers != null) {
-                    watchers.forEach(
-                            (watcher, kinds) -> {
-                                if ((kinds & WatchKind.RECURSIVE.bit) != 0 && told.add(watcher)) {
-                                    watcher.changed(event);
-                                }
-                            });
-                }
-            }
-        }
-        return told;
-    }
-
-    private void tellChildren(WatchEvent event, Set<Watcher> toldAlready) {
-        fire(event, WatchKind.CHILDREN, 0, new HashSet<>(toldAlready));
-    }
-
-    /// @param once the kind that is over when it was told
-    /// @param more bits that are told beside it and [WatchKind#PERSISTENT]
-    private void fire(WatchEvent event, WatchKind once, int more, Set<Watcher> told) {
-        Map<Watcher, Integer> watchers = byPath.get(event.path());
-        if (watchers == null) {
+    /// Who watches the data of the path, and recursive watches above it; each of them once.
+    ///
+    /// @param more kinds that are told as well, and are over then
+    private void tellData(WatchEvent event, int more) {
+        int once = WatchKind.DATA.bit | more;
+        int wanted = once | WatchKind.PERSISTENT.bit | WatchKind.RECURSIVE.bit;
+        if (!table.hasRecursive()) {
+            table.fire(event.path(), wanted, once, watcher -> watcher.changed(event));
             return;
         }
-        int wanted = once.bit | WatchKind.PERSISTENT.bit | more;
-        watchers.entrySet()
-                .removeIf(
-                        entry -> {
-                            Watcher watcher = entry.getKey();
-                            int kinds = entry.getValue();
-                            if ((kinds & wanted) != 0 && told.add(watcher)) {
-                                watcher.changed(event);
-                            }
-                            int left = kinds & ~once.bit;
-                            entry.setValue(left);
-                            if (left == 0) {
-                                forget(watcher, event.path());
-                            }
-                            return left == 0;
-                        });
-        if (watchers.isEmpty()) {
-            byPath.remove(event.path());
-        }
-    }
-
-    private void forget(Watcher watcher, String path) {
-        Set<String> own = paths.get(watcher);
-        if (own != null && own.remove(path) && own.isEmpty()) {
-            paths.remove(watcher);
+        Set<Watcher> told = new HashSet<>();
+        Consumer<Watcher> tell =
+                watcher -> {
+                    if (told.add(watcher)) {
+                        watcher.changed(event);
+                    }
+                };
+        table.fire(event.path(), wanted, once, tell);
+        for (String at = event.path(); at.length() > 1; ) {
+            at = ZnodePath.parent(at);
+            table.fire(at, WatchKind.RECURSIVE.bit, 0, tell);
         }
     }
 
@@ -200,7 +166,7 @@ public final class Watches implements TreeListener {
             ZnodeTree now = tree;
             Znode node = now.find(path);
             if (node == null ? absentToo : may.test(node)) {
-                watch(path, watcher, kind);
+                table.add(path, watcher, kind);
             }
             return now;
         }
@@ -212,18 +178,8 @@ public final class Watches implements TreeListener {
     /// @return the tree that the watch begins at
     public ZnodeTree add(String path, WatchKind kind, Watcher watcher) {
         synchronized (lock) {
-            watch(path, watcher, kind);
+            table.add(path, watcher, kind);
             return tree;
-        }
-    }
-
-    private void watch(String path, Watcher watcher, WatchKind kind) {
-        Map<Watcher, Integer> watchers = byPath.computeIfAbsent(path, none -> new HashMap<>(2));
-        int before = watchers.getOrDefault(watcher, 0);
-        watchers.put(watcher, before | kind.bit);
-        paths.computeIfAbsent(watcher, none -> new HashSet<>()).add(path);
-        if (kind == WatchKind.RECURSIVE && (before & kind.bit) == 0) {
-            recursive++;
         }
     }
 
@@ -251,13 +207,13 @@ public final class Watches implements TreeListener {
                 } else if (node.mzxid() > returning.seen) {
                     missed(WatchEvent.Kind.DATA_CHANGED, path, watcher);
                 } else {
-                    watch(path, watcher, WatchKind.DATA);
+                    table.add(path, watcher, WatchKind.DATA);
                 }
             }
             for (String path : returning.exists) {
                 Znode node = now.find(path);
                 if (node == null) {
-                    watch(path, watcher, WatchKind.DATA);
+                    table.add(path, watcher, WatchKind.DATA);
                 } else {
                     missed(WatchEvent.Kind.CREATED, path, watcher);
                 }
@@ -269,11 +225,11 @@ public final class Watches implements TreeListener {
                 } else if (node.pzxid() > returning.seen) {
                     missed(WatchEvent.Kind.CHILDREN_CHANGED, path, watcher);
                 } else {
-                    watch(path, watcher, WatchKind.CHILDREN);
+                    table.add(path, watcher, WatchKind.CHILDREN);
                 }
             }
-            returning.persistent.forEach(path -> watch(path, watcher, WatchKind.PERSISTENT));
-            returning.recursive.forEach(path -> watch(path, watcher, WatchKind.RECURSIVE));
+            returning.persistent.forEach(path -> table.add(path, watcher, WatchKind.PERSISTENT));
+            returning.recursive.forEach(path -> table.add(path, watcher, WatchKind.RECURSIVE));
             return now;
         }
     }
@@ -286,31 +242,14 @@ public final class Watches implements TreeListener {
     /// Whether the watcher has a watch of one of these kinds there.
     public boolean has(String path, Set<WatchKind> kinds, Watcher watcher) {
         synchronized (lock) {
-            Map<Watcher, Integer> watchers = byPath.get(path);
-            return watchers != null && (watchers.getOrDefault(watcher, 0) & bits(kinds)) != 0;
+            return (table.kinds(path, watcher) & bits(kinds)) != 0;
         }
     }
 
     /// Removes the watcher's watches of these kinds there; false if it had none.
     public boolean remove(String path, Set<WatchKind> kinds, Watcher watcher) {
         synchronized (lock) {
-            Map<Watcher, Integer> watchers = byPath.get(path);
-            int before = watchers == null ? 0 : watchers.getOrDefault(watcher, 0);
-            if (watchers == null || (before & bits(kinds)) == 0) {
-                return false;
-            }
-            int left = before & ~bits(kinds);
-            recursive -= (before & ~left & WatchKind.RECURSIVE.bit) == 0 ? 0 : 1;
-            if (left != 0) {
-                watchers.put(watcher, left);
-                return true;
-            }
-            watchers.remove(watcher);
-            forget(watcher, path);
-            if (watchers.isEmpty()) {
-                byPath.remove(path);
-            }
-            return true;
+            return table.remove(path, watcher, bits(kinds));
         }
     }
 
@@ -321,45 +260,42 @@ public final class Watches implements TreeListener {
     /// Removes everything of a watcher that is gone.
     public void remove(Watcher watcher) {
         synchronized (lock) {
-            for (String path : paths.getOrDefault(watcher, Set.of()).toArray(new String[0])) {
-                remove(path, Set.of(WatchKind.values()), watcher);
-            }
+            table.remove(watcher);
         }
     }
 
     /// Those who watch exactly that path.
     public int count(String path) {
         synchronized (lock) {
-            return byPath.getOrDefault(path, Map.of()).size();
+            return table.count(path);
         }
     }
 
     /// How many watches there are, one for each path and watcher.
     public int count() {
         synchronized (lock) {
-            return byPath.values().stream().mapToInt(Map::size).sum();
+            return table.count();
         }
     }
 
     /// Watchers with a watch.
     public int watcherCount() {
         synchronized (lock) {
-            return paths.size();
+            return table.watcherCount();
         }
     }
 
     /// Paths with a watch.
     public int pathCount() {
         synchronized (lock) {
-            return byPath.size();
+            return table.pathCount();
         }
     }
 
     /// Hands over each path with one of its watchers, for those who look after the node. Under the lock: be short.
     public void forEach(BiConsumer<String, Watcher> action) {
         synchronized (lock) {
-            byPath.forEach(
-                    (path, watchers) -> watchers.keySet().forEach(w -> action.accept(path, w)));
+            table.forEach(action);
         }
     }
 }

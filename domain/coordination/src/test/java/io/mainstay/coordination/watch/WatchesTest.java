@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 class WatchesTest {
@@ -96,6 +97,7 @@ class WatchesTest {
     void whoIsToldOfAChangeFindsItAtOnce() throws Exception {
         create("/a");
         CompletableFuture<Long> found = new CompletableFuture<>();
+        AtomicBoolean sent = new AtomicBoolean();
         watches.readData(
                 "/a",
                 event -> {
@@ -103,12 +105,15 @@ class WatchesTest {
                     Thread reader =
                             Thread.ofPlatform()
                                     .start(
-                                            () ->
-                                                    found.complete(
-                                                            watches.shown(event.zxid()).zxid()));
+                                            () -> {
+                                                watches.heardOf(event.zxid());
+                                                sent.set(true);
+                                                found.complete(watches.tree().zxid());
+                                            });
                     while (reader.getState() != Thread.State.BLOCKED && !found.isDone()) {
                         Thread.onSpinWait();
                     }
+                    assertThat(sent).as("told while others still get their notes").isTrue();
                 },
                 node -> true);
         change(edit -> edit.setData("/a", new byte[1], 1));

@@ -327,7 +327,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     /// Clients read again when they hear of a change, and it may be the last one for long: they must find it.
     private void tell(WatchEvent event) {
-        head.coordination().watches().shown(event.zxid());
+        head.coordination().watches().heardOf(event.zxid());
         if (event.access().allows(Acl.READ, proofs().identities())) {
             write(Events.frame(event, replies()));
         }
