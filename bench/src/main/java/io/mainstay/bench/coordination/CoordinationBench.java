@@ -181,6 +181,18 @@ public final class CoordinationBench implements Callable<Integer> {
         return ServerProcess.started("ZooKeeper", command, port, work.resolve("zookeeper.log"));
     }
 
+    private static ServerProcess bare(String java, String classpath, Path work)
+            throws IOException, InterruptedException {
+        int port = ServerProcess.freePort();
+        List<String> command = ServerProcess.jvm(java, classpath);
+        command.addAll(
+                List.of(
+                        BareServer.class.getName(),
+                        Integer.toString(port),
+                        work.resolve("bare").toString()));
+        return ServerProcess.started("bare", command, port, work.resolve("bare.log"));
+    }
+
     private static void measure(ServerProcess server, Load load, Medians medians) throws Exception {
         double before = server.cpuSeconds();
         Load.Result result = load.run(server.port());

@@ -16,9 +16,10 @@ import java.util.concurrent.TimeUnit;
 /// One client with a session, as bare as can be: it sends some requests with one write and reads their answers. ZooKeeper's own client costs about as much as a server.
 final class Line implements AutoCloseable {
 
-    private static final int CREATE = 1;
+    static final int CREATE = 1;
+    static final int SET = 5;
+
     private static final int GET = 4;
-    private static final int SET = 5;
     private static final int READ_BYTES = 64 << 10;
     private static final int SESSION_MS = 30_000;
     private static final long READY_SECONDS = 120;
