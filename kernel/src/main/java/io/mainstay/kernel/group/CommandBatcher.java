@@ -216,6 +216,7 @@ public final class CommandBatcher<R> {
         for (int i = 0; i < batch.done.size(); i++) {
             answer(batch.done.get(i), outcomeOf(outcome, i));
         }
+        group.commit().answered();
         synchronized (waiting) {
             underWay = false;
             // After any other outcome the log may still want its bytes.

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 /// | a commit | the next one waits for |
 /// |---|---|
 /// | had a seventh more commands than it waited for | one more |
-/// | waited for its whole time in vain | half as many |
+/// | waited for its whole time in vain, after eight that did not | as many: somebody was held up |
+/// | waited in vain otherwise | half as many |
 /// | came after a pause | nobody |
 ///
 /// One or two commands at a time never make it wait, nor does a single burst. It never waits for more than seven eighths of what a commit has had, so some clients are at work while the
@@ -29,6 +30,9 @@ final class CommitPace implements GroupCommit {
 
     /// After so long without a commit nothing is known of who writes.
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /// After so many commits that had what they waited for, one that has not says nothing.
+    private static final int STEADY_COMMITS = 8;
 
     private final Clock clock;
     private final Runnable wakeDriver;
@@ -44,12 +48,23 @@ final class CommitPace implements GroupCommit {
     private long firstAt;
 
     private long lastCommitAt;
+
+    /// Commits in a row that had what they waited for, up to [#STEADY_COMMITS].
+    private int steady;
+
+    /// Clients were answered since the driver asked last.
+    private boolean answered;
+
+    /// See [#untilExpected]; in the past if the driver does not come by itself.
+    private long expectedAt;
+
     private boolean closed;
 
     CommitPace(Clock clock, Runnable wakeDriver) {
         this.clock = clock;
         this.wakeDriver = wakeDriver;
         this.lastCommitAt = clock.nanoTime();
+        this.expectedAt = lastCommitAt;
     }
 
     /// @param most that a command waits for others; zero: none does
@@ -70,7 +85,7 @@ final class CommitPace implements GroupCommit {
                     wanted = firstAt - lastCommitAt > PAUSE_NANOS ? 0 : wanted;
                 }
                 joined.add(propose);
-                wakes = becomesEnough(more, moreBytes) || first;
+                wakes = becomesEnough(more, moreBytes) || first && expectedAt - firstAt <= 0;
             }
         }
         if (!taken) {
@@ -89,6 +104,11 @@ final class CommitPace implements GroupCommit {
         if (wakes) {
             wakeDriver.run();
         }
+    }
+
+    @Override
+    public synchronized void answered() {
+        answered = true;
     }
 
     private boolean becomesEnough(int more, int moreBytes) {
@@ -110,6 +130,17 @@ final class CommitPace implements GroupCommit {
         return isEnough() ? 0 : firstAt + mostNanos - clock.nanoTime();
     }
 
+    /// As [#untilDue], for a driver that is certain to have a turn by then. After a crowd was answered that is soon, so the first who comes back need not wake it
+    /// just to have it keep the time.
+    synchronized long untilExpected() {
+        long now = clock.nanoTime();
+        if (answered && wanted > 1) {
+            expectedAt = now + mostNanos;
+        }
+        answered = false;
+        return joined.isEmpty() && expectedAt - now > 0 ? expectedAt - now : untilDue();
+    }
+
     /// Has what waits proposed, if it is due; returns whether it was. The driver, before its engines have their turn.
     boolean commit() {
         List<Runnable> due;
@@ -126,9 +157,14 @@ final class CommitPace implements GroupCommit {
 
     private void learn() {
         lastCommitAt = clock.nanoTime();
+        expectedAt = lastCommitAt;
         if (!isEnough()) {
-            wanted = Math.max(wanted / 2, commands * 3 / 4);
-        } else if (commands * 7 / 8 > wanted) {
+            wanted = steady == STEADY_COMMITS ? wanted : Math.max(wanted / 2, commands * 3 / 4);
+            steady = 0;
+            return;
+        }
+        steady = Math.min(steady + 1, STEADY_COMMITS);
+        if (commands * 7 / 8 > wanted) {
             wanted = Math.min(wanted + 1, ENOUGH_COMMANDS);
         } else if (commands == 1) {
             wanted = 0;

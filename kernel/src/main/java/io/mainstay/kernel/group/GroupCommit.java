@@ -13,6 +13,9 @@ public interface GroupCommit {
 
                 @Override
                 public void grew(int commands, int bytes) {}
+
+                @Override
+                public void answered() {}
             };
 
     /// Commands are ready to be proposed.
@@ -22,4 +25,7 @@ public interface GroupCommit {
 
     /// Somebody who has joined and was not asked to propose yet has so many more.
     void grew(int commands, int bytes);
+
+    /// Those who had joined have their answers, and may soon be back.
+    void answered();
 }

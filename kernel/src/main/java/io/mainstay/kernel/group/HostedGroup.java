@@ -8,7 +8,7 @@ final class HostedGroup {
     private static final long LONGEST_WAIT_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /// What nobody tells a group, such as how the journal grows, it sees with the first turn after so long.
-    private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LocalGroup group;
     private final GroupRebuild rebuild;

@@ -180,7 +180,9 @@ final class Turns {
     long driveAgain() {
         driveOn();
         driverDueAt = nobodyCommits() && commitAt - nextTurnAt < 0 ? commitAt : nextTurnAt;
-        return driverDueAt - platform.clock().nanoTime();
+        long wait = driverDueAt - platform.clock().nanoTime();
+        // A guest needs no wake-up for its turn.
+        return wiring.alone() ? wait : Math.min(wait, commits.untilExpected());
     }
 
     /// Commands wait, and no guest comes when their time is over.
@@ -225,11 +227,16 @@ final class Turns {
     /// Where other nodes wait for its answers it syncs, for which most of them wait anyway, and applies only what is known to be quick: other commands may take seconds.
     long driveOn() {
         long wait = drive();
-        boolean few = isLittle() && slowSyncs <= MOST_SLOW / 2;
+        boolean little = isLittle();
+        boolean few = little && slowSyncs <= MOST_SLOW / 2;
         if (!few || !sync.here(this::syncAndRelease)) {
             sync.pass();
         }
-        if (!few || !apply.here(wiring.alone() ? this::applyFew : this::applyQuick)) {
+        boolean applied =
+                wiring.alone()
+                        ? few && apply.here(this::applyFew)
+                        : little && apply.here(this::applyQuick);
+        if (!applied) {
             apply.pass();
         }
         return wait;

@@ -148,7 +148,27 @@ class CommitPaceTest {
         for (int i = 0; i < 20; i++) {
             waited += waits() ? 1 : 0;
         }
-        assertThat(waited).isBetween(1, 4);
+        assertThat(waited).isBetween(1, 5);
+    }
+
+    /// Whether so many commands go without a wait.
+    private boolean areEnough(int commands) {
+        for (int i = 0; i < commands; i++) {
+            ask(8);
+        }
+        node.turn();
+        boolean gone = open() == 0;
+        node.clock.advance(gone ? APART : MOST);
+        node.turn();
+        return gone;
+    }
+
+    @Test
+    void aCrowdThatIsHeldUpOnceIsWaitedForAsBefore() {
+        crowd();
+        assertThat(areEnough(1)).isFalse();
+        assertThat(areEnough(16)).isFalse();
+        assertThat(areEnough(12)).isTrue();
     }
 
     @Test

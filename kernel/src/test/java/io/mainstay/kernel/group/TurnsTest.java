@@ -75,6 +75,37 @@ class TurnsTest {
         assertThat(behind).isCompletedWithValueMatching(Outcome.Applied.class::isInstance);
     }
 
+    /// The first of a crowd that comes back after its answers.
+    @Test
+    void aDriverThatExpectsCommandsIsNotWokenToKeepTheirTime() {
+        Turns turns = node.groups.turns;
+        long delay = RaftGroups.USUAL_COMMIT_DELAY.toNanos();
+        node.alone = false;
+        for (int i = 0; i < 10; i++) {
+            turns.commits.join(16, 100, this::propose);
+            turns.driveAgain();
+        }
+        turns.commits.answered();
+        assertThat(turns.driveAgain()).isEqualTo(delay);
+        turns.driver.taken();
+
+        node.clock.advance(Duration.ofNanos(delay / 4));
+        turns.commits.join(1, 100, this::propose);
+        assertThat(turns.driver.taken()).isFalse();
+        node.clock.advance(Duration.ofNanos(delay * 3 / 4));
+        assertThat(turns.driveAgain()).isEqualTo(delay / 4);
+        node.clock.advance(Duration.ofNanos(delay / 4));
+        turns.driveAgain();
+        assertThat(answered).isEqualTo(11);
+
+        turns.commits.answered();
+        turns.driveAgain();
+        turns.driver.taken();
+        node.clock.advance(Duration.ofNanos(delay));
+        turns.commits.join(1, 100, this::propose);
+        assertThat(turns.driver.taken()).as("after the time that it expected them in").isTrue();
+    }
+
     private void passTheDelay(EmbeddedChannel channel) {
         node.clock.advance(RaftGroups.USUAL_COMMIT_DELAY);
         channel.advanceTimeBy(RaftGroups.USUAL_COMMIT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
