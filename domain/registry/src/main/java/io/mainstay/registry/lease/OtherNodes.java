@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public final class OtherNodes {
     private static final long NANOS = 1_000_000L;
 
-    /// Nodes speak every [LeaseDecider#TICK_MS].
+    /// Nodes that know an instance speak every [LeaseDecider#TICK_MS], others twice a second.
     public static final long GONE_MS = 2_000;
 
     private final TreeMap<Integer, Heard> nodes = new TreeMap<>();

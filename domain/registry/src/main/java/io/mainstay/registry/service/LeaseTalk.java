@@ -38,6 +38,9 @@ final class LeaseTalk {
     /// A word that is lost is told again long before its node counts as gone.
     private static final long PATIENCE_MS = 600;
 
+    /// Between two words of a node that knows no instance: they only say that it is there.
+    private static final long RESTING_MS = 500;
+
     static final Question<LeaseWord, Boolean> WORD =
             new Question<>(
                     Question.Numbers.REGISTRY_LEASE_WORD,
@@ -57,6 +60,7 @@ final class LeaseTalk {
     private Map<Integer, Integer> leaders = Map.of();
     private final TreeMap<Integer, List<Scope>> held = new TreeMap<>();
     private long lastTick;
+    private long lastWords;
     private volatile boolean isAlone;
 
     /// Takes the end of a session of another node.
@@ -85,6 +89,7 @@ final class LeaseTalk {
         this.ends = ends;
         this.ticker = ticker;
         this.lastTick = clock.nanoTime();
+        this.lastWords = lastTick - RESTING_MS * NANOS;
         this.isAlone = questions.link().others().isEmpty();
         questions.serve(
                 WORD,
@@ -132,9 +137,10 @@ final class LeaseTalk {
         Set<Integer> others = questions.link().others();
         held.keySet().retainAll(others);
         isAlone = others.isEmpty();
-        if (isAlone) {
+        if (isAlone || table.services().isEmpty() && now - lastWords < RESTING_MS * NANOS) {
             return;
         }
+        lastWords = now;
         noteLeaders();
         relay.tell(
                 hosts.size() > MOST_HOSTS

@@ -375,6 +375,17 @@ class LeaseClusterTest {
     }
 
     @Test
+    void nodesThatKnowNoInstanceSayLittleAndHearOfTheFirstOneAtOnce() {
+        cluster.run(10_050);
+        long resting = cluster.link.bytes();
+        Client client = cluster.add(LeaseCluster.serviceIn(0, 0), "i", LONG, 2);
+        cluster.run(200);
+        assertThat(cluster.addressAt(1, client)).isEqualTo("node 2");
+        cluster.run(9_800);
+        assertThat(cluster.link.bytes() - resting).isGreaterThan(4 * resting);
+    }
+
+    @Test
     void wordsAreSmall() {
         populate(6, 200, SHORT);
         cluster.run(5_000);
