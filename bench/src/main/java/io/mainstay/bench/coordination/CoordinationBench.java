@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /// Creates, changes and reads znodes of a node and of a ZooKeeper, in turn.
 @Command(
@@ -60,6 +61,17 @@ public final class CoordinationBench implements Callable<Integer> {
     private List<Integer> windows = List.of(1, 32);
 
     @Option(
+            names = "--bytes",
+            description = "of the data of a znode, up to 60,000 (default: ${DEFAULT-VALUE})")
+    private int bytes = Load.USUAL_BYTES;
+
+    @Option(
+            names = "--bare",
+            description =
+                    "a third server takes its turns, which only syncs and answers: what no server gets below")
+    private boolean bare;
+
+    @Option(
             names = "--only",
             split = ",",
             description =
@@ -84,7 +96,7 @@ public final class CoordinationBench implements Callable<Integer> {
             if (only.stream().anyMatch(what -> !what.equals("leader"))) {
                 servers.add(node(work));
                 servers.add(zooKeeper(java, benchClasspath, work));
-                alone(servers);
+                alone(servers, work);
             }
         } finally {
             servers.forEach(ServerProcess::close);
@@ -95,7 +107,7 @@ public final class CoordinationBench implements Callable<Integer> {
         return 0;
     }
 
-    private void alone(List<ServerProcess> servers) throws Exception {
+    private void alone(List<ServerProcess> servers, Path work) throws Exception {
         for (ServerProcess server : servers) {
             Line.awaitSession(server.port());
             // Compiled code is what is compared.
@@ -103,7 +115,11 @@ public final class CoordinationBench implements Callable<Integer> {
             new Load("get", 4, 32, seconds).run(server.port());
         }
         List<String> changes = CHANGES.stream().filter(only::contains).toList();
-        if (!changes.isEmpty()) {
+        if (!changes.isEmpty() && bare) {
+            try (ServerProcess floor = bare(java, benchClasspath, work)) {
+                changes(Stream.concat(servers.stream(), Stream.of(floor)).toList(), changes);
+            }
+        } else if (!changes.isEmpty()) {
             changes(servers, changes);
         }
         if (only.contains("watchers")) {
@@ -147,11 +163,11 @@ public final class CoordinationBench implements Callable<Integer> {
                 for (int window : windows) {
                     for (ServerProcess server : servers) {
                         // Compiled code is what is compared, and each case has some of its own.
-                        new Load(what, count, window, warmUp).run(server.port());
+                        new Load(what, count, window, warmUp, bytes).run(server.port());
                     }
                     for (int round = 0; round < rounds; round++) {
                         for (ServerProcess server : servers) {
-                            measure(server, new Load(what, count, window, seconds), medians);
+                            measure(server, new Load(what, count, window, seconds, bytes), medians);
                         }
                     }
                 }

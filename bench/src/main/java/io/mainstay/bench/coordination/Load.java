@@ -14,11 +14,17 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// @param what `create`, `set` or `get`
 /// @param window requests of one client under way
-record Load(String what, int clients, int window, int seconds) {
+/// @param bytes of each znode's data
+record Load(String what, int clients, int window, int seconds, int bytes) {
+
+    static final int USUAL_BYTES = 100;
 
     private static final AtomicLong NAMES = new AtomicLong();
-    private static final int DATA_BYTES = 100;
     private static final int MOST_TIMES = 4_000_000;
+
+    Load(String what, int clients, int window, int seconds) {
+        this(what, clients, window, seconds, USUAL_BYTES);
+    }
 
     /// @param micros each request's time, in order
     record Result(long requests, double seconds, long[] micros) {
@@ -53,7 +59,7 @@ record Load(String what, int clients, int window, int seconds) {
     }
 
     private long[] client(int port, String own) throws IOException {
-        byte[] data = new byte[DATA_BYTES];
+        byte[] data = new byte[bytes];
         long[] micros = new long[MOST_TIMES / clients];
         int count = 0;
         try (Line line = new Line(port)) {
