@@ -63,6 +63,7 @@ class DamagedRecordTest {
                                             .contains(damaged.getFileName() + " is damaged");
                         });
                 assertThat(got).isEqualTo(texts(HIT));
+                assertThat(node.process().log()).contains("partition 0 of topic worn cannot be read");
 
                 endWith('x');
                 Conditions.await(

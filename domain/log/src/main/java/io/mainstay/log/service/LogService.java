@@ -103,7 +103,7 @@ public final class LogService implements Logs, AutoCloseable {
         for (int i = 1; i <= READERS; i++) {
             workers.add(new Workers(platform.threads(), "mainstay-log-reader-" + i, 1));
         }
-        this.reader = new PartitionReader(workers);
+        this.reader = new PartitionReader(workers, new ReadFailures(platform.clock()));
         for (RaftGroup group : hosted.hosted(GroupKind.QUEUES)) {
             LogMachine machine = machines.apply(group.id());
             groups.put(group.id(), new LogGroup(group, machine, keeper::later));
@@ -431,7 +431,7 @@ public final class LogService implements Logs, AutoCloseable {
         if (group == null) {
             done.accept(new ReadOutcome.NoPartition());
         } else {
-            reader.readSince(group, topic.partition(partition), timeMs, done);
+            reader.readSince(group, topic, partition, timeMs, done);
         }
     }
 

@@ -10,13 +10,12 @@ import io.mainstay.log.api.ReadOutcome.Found;
 import io.mainstay.log.api.ReadOutcome.NoPartition;
 import io.mainstay.log.api.ReadOutcome.OutOfRange;
 import io.mainstay.log.api.StoredRecords;
+import io.mainstay.log.api.TopicView;
 import io.mainstay.log.view.BatchPlace;
 import io.mainstay.log.view.PartitionView;
 import io.mainstay.platform.Workers;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,8 +26,6 @@ import java.util.function.Consumer;
 /// Reads records of partitions: at once what is in memory, the rest on a thread that may block.
 final class PartitionReader {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
-
     /// Of each thread that reads for clients; holds any batch.
     private static final ThreadLocal<ByteBuffer> SCRATCH =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(1 << 20));
@@ -36,14 +33,21 @@ final class PartitionReader {
     /// One thread each. The partitions of a raft group have the same one: what a read of the disk brought beyond what was wanted is at hand there for the next.
     private final List<Workers> workers;
 
-    PartitionReader(List<Workers> workers) {
+    private final ReadFailures failures;
+
+    PartitionReader(List<Workers> workers, ReadFailures failures) {
         this.workers = workers;
+        this.failures = failures;
     }
 
     private void readFar(
-            LogGroup group, PartitionView view, Consumer<ReadOutcome> done, Reading reading) {
+            LogGroup group,
+            PartitionView view,
+            Consumer<Exception> failed,
+            Consumer<ReadOutcome> done,
+            Reading reading) {
         workers.get(group.group().id() % workers.size())
-                .submit(() -> done.accept(far(group, view, reading)));
+                .submit(() -> done.accept(far(group, view, failed, reading)));
     }
 
     static LogPosition position(PartitionView view, int leaderEpoch) {
@@ -84,6 +88,7 @@ final class PartitionReader {
         readFar(
                 group,
                 view,
+                why -> failures.failed(read.topic(), read.partition(), why),
                 done,
                 seen -> {
                     List<BatchPlace> places = seen.batches(offset, end, maxBytes);
@@ -96,8 +101,13 @@ final class PartitionReader {
     }
 
     /// See [Logs#readSince].
-    void readSince(LogGroup group, long partition, long timeMs, Consumer<ReadOutcome> done) {
-        PartitionView view = group.machine().partition(partition);
+    void readSince(
+            LogGroup group,
+            TopicView topic,
+            int partition,
+            long timeMs,
+            Consumer<ReadOutcome> done) {
+        PartitionView view = group.machine().partition(topic.partition(partition));
         if (view == null) {
             done.accept(new NoPartition());
             return;
@@ -106,6 +116,7 @@ final class PartitionReader {
         readFar(
                 group,
                 view,
+                why -> failures.failed(topic, partition, why),
                 done,
                 seen -> {
                     BatchPlace place = timeMs == Logs.NEWEST ? seen.newest() : seen.since(timeMs);
@@ -122,7 +133,8 @@ final class PartitionReader {
     }
 
     /// Records may go while they are read, and nothing is damaged: then the offset is out of range, or compaction has written them anew, and they are there.
-    private static ReadOutcome far(LogGroup group, PartitionView view, Reading reading) {
+    private static ReadOutcome far(
+            LogGroup group, PartitionView view, Consumer<Exception> failed, Reading reading) {
         PartitionView seen = view;
         while (true) {
             try {
@@ -136,7 +148,7 @@ final class PartitionReader {
                     return new OutOfRange(position(now, group.leaderEpoch()));
                 }
                 if (now.compaction().end() == seen.compaction().end()) {
-                    LOG.error("partition {} cannot be read", view.id(), e);
+                    failed.accept(e);
                     return new Damaged(String.valueOf(e.getMessage()));
                 }
                 seen = now;
