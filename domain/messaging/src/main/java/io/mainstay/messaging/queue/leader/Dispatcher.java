@@ -60,15 +60,13 @@ public final class Dispatcher implements QueueListener, DelayPort {
     private final StoredBodies bodies;
     private final Delays delays;
     private final StreamCopies copies;
+    private final Upkeep upkeep;
     private final Inbox inbox = new Inbox();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Set<LedQueue> dirty = new LinkedHashSet<>();
     private final Set<Outlet> outlets = new LinkedHashSet<>();
     private final TurnTimers timers = new TurnTimers();
     private final TurnLog log = new TurnLog(this);
-
-    /// When a command goes to the log for no other end than that time passes there.
-    private long passesMs = Long.MAX_VALUE;
 
     /// See [#turnAfter]. Written by the apply thread.
     private volatile long turnAfterMs = Long.MAX_VALUE;
@@ -90,6 +88,7 @@ public final class Dispatcher implements QueueListener, DelayPort {
         this.port = port;
         this.bodies = new StoredBodies(group, machine, port::read);
         this.delays = new Delays(machine, this);
+        this.upkeep = new Upkeep(this, machine);
         this.copies = new StreamCopies(this, group, machine);
     }
 
@@ -382,7 +381,7 @@ public final class Dispatcher implements QueueListener, DelayPort {
                 queue.applied();
             } else {
                 // The node stopped between the deletion in the topology and here.
-                delete(state.id());
+                upkeep.delete(state.id());
             }
         }
         dirty.addAll(queues.values());
@@ -419,7 +418,7 @@ public final class Dispatcher implements QueueListener, DelayPort {
         dirty.clear();
         log.lost();
         timers.forgetThoseOfLeader();
-        passesMs = Long.MAX_VALUE;
+        upkeep.lost();
         turnAfterMs = Long.MAX_VALUE;
     }
 
@@ -438,43 +437,8 @@ public final class Dispatcher implements QueueListener, DelayPort {
         queue.used();
         QueueState state = machine.queue(view.id());
         if (state == null || !RejectLimits.of(view.settings()).areThoseOf(state)) {
-            open(view);
+            upkeep.open(view);
         }
-    }
-
-    /// Before anybody can publish to it: the log keeps the order.
-    private void open(QueueView view) {
-        RejectLimits limits = RejectLimits.of(view.settings());
-        port.control(
-                group.id(),
-                List.of(new QueueCommand.Open(view.id(), limits.length(), limits.bytes())),
-                view.durable() ? Durability.QUORUM_FSYNC : Durability.LEADER_MEMORY,
-                outcome -> {
-                    if (!(outcome instanceof Outcome.Applied)) {
-                        submit(() -> openAgain(view.id()));
-                    }
-                });
-    }
-
-    /// What publishers send to a queue that the log does not know is in no queue. Whoever leads next opens it as well.
-    private void openAgain(long id) {
-        at(
-                nowMs() + AGAIN_MS,
-                () -> {
-                    LedQueue queue = queues.get(id);
-                    if (leading() && queue != null) {
-                        open(queue.view);
-                    }
-                });
-    }
-
-    /// What is lost of this is found out when the group is led again.
-    private void delete(long id) {
-        port.control(
-                group.id(),
-                List.of(new QueueCommand.Delete(id)),
-                Durability.LEADER_MEMORY,
-                outcome -> {});
     }
 
     /// Opens those that are new, before anybody sees them in the topology. [#topologyChanged] follows. Apply thread.
@@ -501,7 +465,7 @@ public final class Dispatcher implements QueueListener, DelayPort {
                 port.forget(id);
             }
             delays.remove(id);
-            delete(id);
+            upkeep.delete(id);
         }
         for (QueueView view : changed) {
             LedQueue queue = queues.get(view.id());
@@ -513,7 +477,7 @@ public final class Dispatcher implements QueueListener, DelayPort {
                 queue.changed();
                 dirty.add(queue);
                 if (!before.equals(RejectLimits.of(view.settings()))) {
-                    open(view);
+                    upkeep.open(view);
                 }
             }
         }
@@ -592,7 +556,7 @@ public final class Dispatcher implements QueueListener, DelayPort {
             }
             timers.turnAt(delays.work(nowMs()));
             if (leading()) {
-                letTimePass();
+                upkeep.letTimePass();
                 log.send();
             }
             flushOutlets();
@@ -607,27 +571,6 @@ public final class Dispatcher implements QueueListener, DelayPort {
             turning = false;
         }
     }
-
-    /// What its publisher began and never ended takes space until a command comes after its time: if nobody sends one, this node does.
-    private void letTimePass() {
-        long dueMs = machine.expiresMs();
-        if (dueMs < passesMs) {
-            long atMs = Math.max(dueMs, nowMs() + AGAIN_MS);
-            passesMs = atMs;
-            at(
-                    atMs,
-                    () -> {
-                        passesMs = Long.MAX_VALUE;
-                        if (machine.expiresMs() <= nowMs()) {
-                            control(NOTHING, Durability.LEADER_MEMORY, outcome -> {});
-                        }
-                    });
-        }
-    }
-
-    /// Settles nothing of no queue.
-    private static final List<QueueCommand> NOTHING =
-            List.of(new QueueCommand.Settle(0, new long[0]));
 
     private boolean deliver(LedQueue queue) {
         boolean[] more = new boolean[1];

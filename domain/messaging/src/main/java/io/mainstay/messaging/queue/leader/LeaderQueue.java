@@ -23,6 +23,7 @@ import io.mainstay.messaging.queue.state.Refused;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,9 +47,10 @@ final class LeaderQueue extends LedQueue {
     private @Nullable ReadyMessages ready;
     private final Consumers consumers = new Consumers();
     private final InHand inHand;
+    private final Handovers handovers;
 
     /// How often messages came back that did so under this leader.
-    private final Map<Long, Integer> notedReturns = new java.util.HashMap<>();
+    private final Map<Long, Integer> notedReturns = new HashMap<>();
 
     private final Bodies bodies;
 
@@ -80,6 +82,11 @@ final class LeaderQueue extends LedQueue {
     LeaderQueue(Dispatcher dispatcher, QueueView view) {
         super(dispatcher, view);
         this.inHand = new InHand(dispatcher, this);
+        this.handovers =
+                new Handovers(
+                        inHand,
+                        consumers,
+                        sequence -> ready != null && ready.takeDelivered(sequence));
         this.gets = new Gets(dispatcher, this);
         this.reservations = new Reservations(dispatcher, view.id());
         this.deletion = new OwnDeletion(dispatcher, this);
@@ -434,18 +441,7 @@ final class LeaderQueue extends LedQueue {
     @Override
     void keep(Holder holder, long[] ranges, @Nullable Holder was) {
         know(holder.outlet);
-        for (int i = 0; i < ranges.length; i += 2) {
-            for (long sequence = ranges[i]; sequence <= ranges[i + 1]; sequence++) {
-                Holder present = inHand.holderOf(sequence);
-                if (present == null && ready != null && ready.takeDelivered(sequence)) {
-                    inHand.add(sequence, holder);
-                } else if (present != null && present == was) {
-                    inHand.move(sequence, holder);
-                } else {
-                    holder.doneByAnother(sequence);
-                }
-            }
-        }
+        handovers.keep(holder, ranges, was);
     }
 
     @Override
@@ -472,24 +468,7 @@ final class LeaderQueue extends LedQueue {
 
     @Override
     void settle(Holder holder, long first, long last, Settlement settlement) {
-        // Unsigned: between lanes the difference may be more than a signed number holds.
-        if (!holder.outlet.exact && Long.compareUnsigned(last - first, inHand.size()) > 0) {
-            inHand.between(first, last)
-                    .forEach(sequence -> settleKnown(holder, sequence, settlement));
-            for (long sequence : holder.doneByOthers(first, last)) {
-                settleKnown(holder, sequence, settlement);
-            }
-        } else {
-            for (long sequence = first; sequence <= last; sequence++) {
-                settleKnown(holder, sequence, settlement);
-            }
-        }
-    }
-
-    private void settleKnown(Holder holder, long sequence, Settlement settlement) {
-        if (holder.knows(sequence)) {
-            settle(holder, sequence, settlement);
-        }
+        handovers.eachKnown(holder, first, last, sequence -> settle(holder, sequence, settlement));
     }
 
     @Override
@@ -499,11 +478,9 @@ final class LeaderQueue extends LedQueue {
 
     @Override
     boolean takeInHand(Holder holder, long sequence) {
-        if (inHand.holderOf(sequence) != holder) {
-            forget(sequence, holder);
+        if (!handovers.letGo(holder, sequence, false)) {
             return false;
         }
-        letGo(sequence, holder);
         acked++;
         notedReturns.remove(sequence);
         return true;
@@ -524,14 +501,8 @@ final class LeaderQueue extends LedQueue {
 
     @Override
     void settle(Holder holder, long sequence, Settlement settlement) {
-        Holder present = inHand.holderOf(sequence);
-        if (present != holder) {
-            forget(sequence, holder);
-            if (settlement != Settlement.ACK || !holder.outlet.exact || !take(sequence, present)) {
-                return;
-            }
-        } else {
-            letGo(sequence, holder);
+        if (!handovers.letGo(holder, sequence, settlement == Settlement.ACK)) {
+            return;
         }
         switch (settlement) {
             case ACK -> {
@@ -541,33 +512,6 @@ final class LeaderQueue extends LedQueue {
             }
             case REQUEUE -> comeBack(sequence);
             case REJECT -> die(sequence, DeadReason.REJECTED);
-        }
-    }
-
-    /// Somebody has done with a message that he was given before, and that was given to another one since, or is about to be.
-    ///
-    /// @param present who has it
-    private boolean take(long sequence, @Nullable Holder present) {
-        if (present == null) {
-            return ready != null && ready.takeDelivered(sequence);
-        }
-        letGo(sequence, present);
-        present.doneByAnother(sequence);
-        return true;
-    }
-
-    /// The holder lets go of what somebody else has done.
-    private void forget(long sequence, Holder holder) {
-        if (holder.forgets(sequence) && holder instanceof Consuming consumer) {
-            consumers.roomAgain(consumer);
-        }
-    }
-
-    private void letGo(long sequence, Holder holder) {
-        inHand.remove(sequence);
-        holder.released(sequence);
-        if (holder instanceof Consuming consumer) {
-            consumers.roomAgain(consumer);
         }
     }
 
