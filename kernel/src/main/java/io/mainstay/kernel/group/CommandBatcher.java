@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -8,7 +9,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -29,6 +29,7 @@ public final class CommandBatcher<R> {
     private static final class Batch<R> {
         private final Way way;
         private final List<Consumer<R>> done = new ArrayList<>();
+        private final List<Chain> chains = new ArrayList<>();
         private final Proposal proposal;
         private int bytes;
 
@@ -42,6 +43,17 @@ public final class CommandBatcher<R> {
             this.proposal = proposal.apply(this);
         }
     }
+
+    /// Commands of which none may happen unless all before it have: those of a client that sends the next without waiting for an answer. When one is not applied, all behind it
+    /// are refused, and so is whatever shares a proposal with them.
+    public static final class Chain {
+        private volatile boolean broken;
+    }
+
+    private static final Outcome.Refused BROKEN =
+            new Outcome.Refused(
+                    Outcome.Reason.UNAVAILABLE,
+                    "A change before this one was not made; try again.");
 
     /// Into the log. One proposal holds commands of one way, because the group takes or refuses it as a whole.
     private enum Way {
@@ -68,7 +80,6 @@ public final class CommandBatcher<R> {
     private final RaftGroup group;
     private final MachineId machine;
     private final Unanswered<R> unanswered;
-    private final long maxPendingBytes;
 
     /// Proposals that wait, of which the last is open for more. Guarded by itself.
     private final ArrayDeque<Batch<R>> waiting = new ArrayDeque<>();
@@ -79,7 +90,7 @@ public final class CommandBatcher<R> {
     /// Memory of large proposals that were applied, for the next ones. Guarded by `waiting`.
     private final ArrayDeque<ByteBuffer> rooms = new ArrayDeque<>(MOST_ROOMS);
 
-    private final AtomicLong pendingBytes = new AtomicLong();
+    private final PendingBytes pending;
     private final AtomicInteger turns = new AtomicInteger();
 
     /// Guarded by `waiting`.
@@ -91,7 +102,7 @@ public final class CommandBatcher<R> {
         this.group = group;
         this.machine = machine;
         this.unanswered = unanswered;
-        this.maxPendingBytes = maxPendingBytes;
+        this.pending = new PendingBytes(maxPendingBytes);
     }
 
     /// For what clients ask for: it happens whoever leads the group, see [RaftGroup#submit]. Never blocks. `done` is called once, on the group's apply or driver thread or on this one; the machine's views show the change then.
@@ -100,6 +111,24 @@ public final class CommandBatcher<R> {
     /// @param freeing takes away rather than adds, so it is taken when the disk is full
     public void submit(int level, ByteBuffer command, boolean freeing, Consumer<R> done) {
         add(level, command, freeing ? Way.FREEING : Way.SUBMITTED, done);
+    }
+
+    /// As [#submit(int,ByteBuffer,boolean,Consumer)], behind the others of its chain.
+    public void submit(
+            Chain chain, int level, ByteBuffer command, boolean freeing, Consumer<R> done) {
+        if (chain.broken) {
+            done.accept(unanswered.refused(BROKEN));
+        } else {
+            Way way = freeing ? Way.FREEING : Way.SUBMITTED;
+            add(level, command.remaining(), to -> to.put(command.duplicate()), way, chain, done);
+        }
+    }
+
+    /// For who can hold its clients back in place of having them refused: whether a command is welcome now.
+    ///
+    /// @param later runs once when it is again, if this says no; on the group's apply or driver thread, or on one that asks
+    public boolean hasRoom(Runnable later) {
+        return pending.hasRoom(later);
     }
 
     /// For what the node decides by itself because it leads the group, and what only takes away: refused if another one leads by now, which may know better.
@@ -117,23 +146,30 @@ public final class CommandBatcher<R> {
     /// @param bytes of the command
     /// @param written writes so many bytes into the buffer that it gets, at once and without an error: others wait
     public void submit(int level, int bytes, Consumer<ByteBuffer> written, Consumer<R> done) {
-        add(level, bytes, written, Way.SUBMITTED, done);
+        add(level, bytes, written, Way.SUBMITTED, null, done);
     }
 
     private void add(int level, ByteBuffer command, Way way, Consumer<R> done) {
-        add(level, command.remaining(), to -> to.put(command.duplicate()), way, done);
+        add(level, command.remaining(), to -> to.put(command.duplicate()), way, null, done);
     }
 
     private void add(
-            int level, int bytes, Consumer<ByteBuffer> written, Way way, Consumer<R> done) {
-        if (pendingBytes.addAndGet(bytes) > maxPendingBytes) {
-            pendingBytes.addAndGet(-bytes);
+            int level,
+            int bytes,
+            Consumer<ByteBuffer> written,
+            Way way,
+            @Nullable Chain chain,
+            Consumer<R> done) {
+        if (!pending.take(bytes)) {
+            if (chain != null) {
+                chain.broken = true;
+            }
             done.accept(
                     unanswered.refused(
                             new Outcome.Refused(
                                     Outcome.Reason.OVERLOADED,
                                     "More than %d bytes of changes are waiting; try again."
-                                            .formatted(maxPendingBytes))));
+                                            .formatted(pending.most()))));
             return;
         }
         synchronized (waiting) {
@@ -143,6 +179,9 @@ public final class CommandBatcher<R> {
             written.accept(open.proposal.begin(machine, level, bytes));
             open.done.add(done);
             open.bytes += bytes;
+            if (chain != null) {
+                open.chains.add(chain);
+            }
             if (!fits) {
                 waiting.add(open);
             }
@@ -203,6 +242,12 @@ public final class CommandBatcher<R> {
             usualBytes = next.proposal.bytes();
             underWay = true;
         }
+        for (Chain chain : next.chains) {
+            if (chain.broken) {
+                completed(next, BROKEN);
+                return;
+            }
+        }
         switch (next.way) {
             case SUBMITTED -> group.submit(next.proposal, false);
             case FREEING -> group.submit(next.proposal, true);
@@ -212,7 +257,10 @@ public final class CommandBatcher<R> {
     }
 
     private void completed(Batch<R> batch, Outcome outcome) {
-        pendingBytes.addAndGet(-batch.bytes);
+        if (!(outcome instanceof Outcome.Applied)) {
+            batch.chains.forEach(chain -> chain.broken = true);
+        }
+        pending.giveBack(batch.bytes);
         for (int i = 0; i < batch.done.size(); i++) {
             answer(batch.done.get(i), outcomeOf(outcome, i));
         }

@@ -2,6 +2,8 @@ package io.mainstay.kernel.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.kernel.group.CommandBatcher.Chain;
+
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
@@ -132,6 +134,75 @@ class CommandBatcherTest {
 
         assertThat(bytes).containsExactly(BYTES + 6, 7, Proposal.MAX_BYTES, 7, 8);
         assertThat(answers).containsExactly("first done", "small", "large", "decided", "last");
+    }
+
+    private void submit(CommandBatcher<String> to, Chain chain, String name, boolean freeing) {
+        to.submit(
+                chain,
+                1,
+                ByteBuffer.allocate(BYTES),
+                freeing,
+                reply -> answers.add(name + " " + reply));
+    }
+
+    @Test
+    void nothingOfAChainHappensBehindACommandThatDidNot() {
+        CommandBatcher<String> batcher =
+                new CommandBatcher<>(log, MachineId.PROBE, 1 << 20, new NoReply());
+        Chain chain = new Chain();
+        Chain other = new Chain();
+        submit(batcher, chain, "create", false);
+        submit(batcher, chain, "delete", true);
+        submit(batcher, other, "other", false);
+        log.underWay
+                .remove()
+                .completion()
+                .completed(new Outcome.Refused(Outcome.Reason.DISK_FULL, "full"));
+        submit(batcher, chain, "late", true);
+        log.answer();
+
+        String behind = " A change before this one was not made; try again.";
+        assertThat(answers)
+                .containsExactly("create full", "delete" + behind, "late" + behind, "other done");
+        assertThat(log.underWay).isEmpty();
+    }
+
+    @Test
+    void aCommandThatIsTooMuchBreaksItsChain() {
+        CommandBatcher<String> batcher =
+                new CommandBatcher<>(log, MachineId.PROBE, BYTES, new NoReply());
+        Chain chain = new Chain();
+        submit(batcher, chain, "a", false);
+        submit(batcher, chain, "b", false);
+        log.answer();
+        submit(batcher, chain, "c", false);
+
+        assertThat(answers).hasSize(3).containsOnlyOnce("a done");
+        assertThat(log.underWay).isEmpty();
+    }
+
+    @Test
+    void whoFindsNoRoomIsToldOnceWhenThereIsPlentyAndNobodyComesBefore() {
+        CommandBatcher<String> batcher =
+                new CommandBatcher<>(log, MachineId.PROBE, 4 * BYTES, new NoReply());
+        List<String> told = new ArrayList<>();
+        Runnable first = () -> told.add("first");
+        for (int i = 0; i < 3; i++) {
+            assertThat(batcher.hasRoom(first)).isTrue();
+            // Each in a proposal of its own.
+            submit(batcher, new Chain(), "" + i, i == 1);
+        }
+        assertThat(batcher.hasRoom(first)).isFalse();
+        log.answer();
+        assertThat(batcher.hasRoom(() -> told.add("second"))).isFalse();
+        assertThat(batcher.hasRoom(first)).isFalse();
+        assertThat(told).isEmpty();
+
+        log.answer();
+        assertThat(told).containsExactly("first", "second");
+        assertThat(batcher.hasRoom(first)).isTrue();
+        log.answer();
+        assertThat(told).hasSize(2);
     }
 
     @Test

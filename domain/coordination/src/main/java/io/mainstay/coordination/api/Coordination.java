@@ -57,6 +57,9 @@ public interface Coordination {
             List<Change> changes,
             Consumer<WriteOutcome> done);
 
+    /// For the connection that has the session in that generation.
+    SessionWriter writer(long session, int generation);
+
     /// Waits until this node shows everything that anybody was told before this call.
     ///
     /// @param failed with the reason, if that cannot be known now

@@ -10,6 +10,7 @@ import io.mainstay.coordination.api.Ids;
 import io.mainstay.coordination.api.Locks;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.SessionView;
+import io.mainstay.coordination.api.SessionWriter;
 import io.mainstay.coordination.api.WriteOutcome;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommand.AttachSession;
@@ -209,7 +210,7 @@ public final class CoordinationService implements Coordination {
 
     @Override
     public void close(long session, int generation, Consumer<WriteOutcome> done) {
-        submit(new CloseSession(session, generation), true, answer -> done.accept(write(answer)));
+        submit(new CloseSession(session, generation), true, answer -> done.accept(written(answer)));
     }
 
     @Override
@@ -240,14 +241,45 @@ public final class CoordinationService implements Coordination {
             List<Identity> who,
             List<Change> changes,
             Consumer<WriteOutcome> done) {
-        boolean freeing = changes.stream().allMatch(change -> change instanceof Change.Delete);
         submit(
                 new Write(session, generation, who, changes),
-                freeing,
-                answer -> done.accept(write(answer)));
+                isFreeing(changes),
+                answer -> done.accept(written(answer)));
     }
 
-    private WriteOutcome write(Object answer) {
+    private static boolean isFreeing(List<Change> changes) {
+        for (Change change : changes) {
+            if (!(change instanceof Change.Delete)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public SessionWriter writer(long session, int generation) {
+        CommandBatcher.Chain chain = new CommandBatcher.Chain();
+        return new SessionWriter() {
+            @Override
+            public boolean hasRoom(Runnable later) {
+                return commands.hasRoom(later);
+            }
+
+            @Override
+            public void write(
+                    List<Identity> who, List<Change> changes, Consumer<WriteOutcome> done) {
+                Write write = new Write(session, generation, who, changes);
+                commands.submit(
+                        chain,
+                        CoordinationCommandCodec.levelOf(write),
+                        CoordinationCommandCodec.encode(write),
+                        isFreeing(changes),
+                        answer -> done.accept(written(answer)));
+            }
+        };
+    }
+
+    private WriteOutcome written(Object answer) {
         return answer instanceof Unanswered none
                 ? WriteOutcome.failed(
                         tree().zxid(),

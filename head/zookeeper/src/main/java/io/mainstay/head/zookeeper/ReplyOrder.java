@@ -22,6 +22,7 @@ final class ReplyOrder {
     private final ArrayDeque<Request> waiting = new ArrayDeque<>();
 
     private final BooleanSupplier hasRoom;
+    private final BooleanSupplier mayWrite;
     private final Sender sender;
     private final Clock clock;
 
@@ -29,6 +30,9 @@ final class ReplyOrder {
     private @Nullable Request alone;
 
     private boolean advancing;
+
+    /// Of the writes that have not begun.
+    private long waitingBytes;
 
     /// Takes the answers in order and owns them.
     interface Sender {
@@ -38,8 +42,10 @@ final class ReplyOrder {
     }
 
     /// @param hasRoom whether the client takes its answers: what is read for one that does not waits for [#advance]
-    ReplyOrder(Clock clock, BooleanSupplier hasRoom, Sender sender) {
+    /// @param mayWrite whether the tree takes a write now: if not, that waits for [#advance], too
+    ReplyOrder(Clock clock, BooleanSupplier hasRoom, BooleanSupplier mayWrite, Sender sender) {
         this.hasRoom = hasRoom;
+        this.mayWrite = mayWrite;
         this.clock = clock;
         this.sender = sender;
     }
@@ -50,6 +56,10 @@ final class ReplyOrder {
         private final boolean alone;
         private final @Nullable Supplier<ByteBuf> read;
         private final @Nullable Consumer<Request> change;
+
+        /// Of a write; 0 of all others.
+        private int bytes;
+
         private @Nullable ByteBuf reply;
         private boolean dropped;
 
@@ -85,7 +95,17 @@ final class ReplyOrder {
 
     /// @param begin called when no read is waiting before it; leads to [Request#answered] some time
     void change(Consumer<Request> begin) {
-        add(new Request(clock.nanoTime(), false, null, begin));
+        write(0, begin);
+    }
+
+    /// As a change, for one that goes to the tree: it begins when that takes it.
+    ///
+    /// @param bytes of its request
+    void write(int bytes, Consumer<Request> begin) {
+        Request request = new Request(clock.nanoTime(), false, null, begin);
+        request.bytes = bytes;
+        waitingBytes += bytes;
+        add(request);
         advance();
     }
 
@@ -132,10 +152,12 @@ final class ReplyOrder {
         if (next == null
                 || alone != null
                 || (next.read != null || next.alone) && next != requests.peek()
-                || next.read != null && !hasRoom.getAsBoolean()) {
+                || next.read != null && !hasRoom.getAsBoolean()
+                || next.bytes > 0 && !mayWrite.getAsBoolean()) {
             return false;
         }
         waiting.remove();
+        waitingBytes -= next.bytes;
         if (next.read != null) {
             next.reply = next.read.get();
         } else if (next.change != null) {
@@ -150,6 +172,11 @@ final class ReplyOrder {
         return requests.size();
     }
 
+    /// Of the writes that have not begun.
+    long waitingBytes() {
+        return waitingBytes;
+    }
+
     /// Frees answers that will never leave.
     void drop() {
         for (Request request : requests) {
@@ -160,5 +187,6 @@ final class ReplyOrder {
         }
         requests.clear();
         waiting.clear();
+        waitingBytes = 0;
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.head.zookeeper;
 
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.SessionOutcome;
+import io.mainstay.coordination.api.SessionWriter;
 import io.mainstay.coordination.api.WriteOutcome;
 import io.mainstay.coordination.tree.Identity;
 import io.mainstay.coordination.watch.WatchKind;
@@ -31,17 +32,29 @@ final class Requests {
     private final Coordination coordination;
     private final Replies replies;
     private final Reads reads;
+    private final SessionWriter writer;
+
+    /// Has the connection look again at what waits.
+    private final Runnable roomAgain;
 
     Requests(ZooKeeperConnection connection, Coordination coordination) {
         this.connection = connection;
         this.coordination = coordination;
         this.replies = connection.replies();
+        SessionOutcome.Open session = connection.session();
+        this.writer = coordination.writer(session.session(), session.generation());
+        this.roomAgain = () -> connection.call(() -> {});
         this.reads =
                 new Reads(
                         coordination.watches(),
                         connection,
                         replies,
                         () -> connection.proofs().identities());
+    }
+
+    /// Whether the tree takes a write now; if not, the connection is woken when it does.
+    boolean mayWrite() {
+        return writer.hasRoom(roomAgain);
     }
 
     private long zxid() {
@@ -53,12 +66,13 @@ final class Requests {
     /// @throws MalformedRecordException if not even its header can be read
     void take(ByteBuf frame) throws MalformedRecordException {
         coordination.heard(connection.session().session());
+        int bytes = frame.readableBytes();
         JuteReader in = new JuteReader(frame);
         int xid = in.number();
         int type = in.number();
         connection.traffic().received(type, xid);
         try {
-            take(xid, type, in);
+            take(xid, type, bytes, in);
         } catch (MalformedRecordException malformed) {
             LOG.info("{}: a request of type {}: {}", connection, type, malformed.getMessage());
             answer(() -> replies.plain(xid, zxid(), ErrorCode.MARSHALLING));
@@ -78,12 +92,12 @@ final class Requests {
                                 : replies.plain(xid, zxid(), ErrorCode.NO_AUTH));
     }
 
-    private void take(int xid, int type, JuteReader in) throws MalformedRecordException {
+    private void take(int xid, int type, int bytes, JuteReader in) throws MalformedRecordException {
         if (connection.isReadingOnly() && answerReader(xid, type)) {
             return;
         }
         if (Changes.isOne(type) || type == OpCode.MULTI) {
-            change(xid, Changes.read(type, in));
+            change(xid, bytes, Changes.read(type, in));
             return;
         }
         Supplier<ByteBuf> read = reads.of(xid, type, in);
@@ -141,12 +155,12 @@ final class Requests {
         answer(() -> replies.plain(large.xid(), zxid(), ErrorCode.BAD_ARGUMENTS));
     }
 
-    private void change(int xid, Changes changes) {
+    private void change(int xid, int bytes, Changes changes) {
         if (changes.all().isEmpty()) {
             answer(() -> replies.good(xid, zxid(), out -> out.number(-1).flag(true).number(-1)));
             return;
         }
-        connection.order().change(request -> change(xid, changes, request));
+        connection.order().write(bytes, request -> change(xid, changes, request));
     }
 
     private void change(int xid, Changes changes, Request request) {
@@ -154,10 +168,7 @@ final class Requests {
             request.answered(replies.plain(xid, Replies.OF_NOW, ErrorCode.NO_AUTH));
             return;
         }
-        SessionOutcome.Open session = connection.session();
-        coordination.write(
-                session.session(),
-                session.generation(),
+        writer.write(
                 connection.proofs().identities(),
                 changes.all(),
                 outcome -> connection.call(() -> changed(xid, changes, outcome, request)));

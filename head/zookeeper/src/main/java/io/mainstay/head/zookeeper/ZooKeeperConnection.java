@@ -46,6 +46,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     /// Requests without an answer: beyond it nothing is read from the client.
     private static final int MOST_REQUESTS = 1_000;
 
+    /// The same for bytes of changes that wait to begin.
+    private static final int MOST_WAITING_BYTES = 64 << 10;
+
     /// Events and answers that a client does not read; it is cut off beyond that.
     private static final long MOST_UNREAD_BYTES = 16L << 20;
 
@@ -81,7 +84,12 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     ZooKeeperConnection(ZooKeeperHead head) {
         this.head = head;
-        this.order = new ReplyOrder(head.clock(), () -> channel().isWritable(), this::send);
+        this.order =
+                new ReplyOrder(
+                        head.clock(),
+                        () -> channel().isWritable(),
+                        () -> requests().mayWrite(),
+                        this::send);
         this.beganMs = head.clock().wallMs();
     }
 
@@ -227,6 +235,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         takeWaiting();
         if (session == null && waiting.size() > MOST_EARLY) {
             close();
+        } else if (order.waitingBytes() > MOST_WAITING_BYTES) {
+            // Not only when all is read that has come.
+            read();
         }
     }
 
@@ -350,12 +361,15 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     private void write(ByteBuf frame) {
         Channel open = channel();
         traffic.sent();
-        if (open.bytesBeforeWritable() > MOST_UNREAD_BYTES) {
-            frame.release();
+        if (open.bytesBeforeWritable() <= MOST_UNREAD_BYTES) {
+            out().write(frame, open.voidPromise());
+            return;
+        }
+        frame.release();
+        // A channel that is closed has no room either.
+        if (open.isActive()) {
             LOG.warn("{} does not read what it is told: its connection ends", this);
             close();
-        } else {
-            out().write(frame, open.voidPromise());
         }
     }
 
@@ -386,7 +400,10 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     private void read() {
         Channel open = channel();
         traffic.waiting(order.size());
-        boolean wanted = order.size() < MOST_REQUESTS && open.isWritable();
+        boolean wanted =
+                order.size() < MOST_REQUESTS
+                        && order.waitingBytes() <= MOST_WAITING_BYTES
+                        && open.isWritable();
         if (open.config().isAutoRead() != wanted) {
             open.config().setAutoRead(wanted);
         }

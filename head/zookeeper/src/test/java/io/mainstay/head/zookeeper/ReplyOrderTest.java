@@ -19,10 +19,12 @@ class ReplyOrderTest {
     private final List<String> begun = new ArrayList<>();
     private final List<Request> open = new ArrayList<>();
     private boolean room = true;
+    private boolean mayWrite = true;
     private final ReplyOrder order =
             new ReplyOrder(
                     new SimClock(0),
                     () -> room,
+                    () -> mayWrite,
                     (answer, waited) -> sent.add((int) answer.readByte()));
 
     private static ByteBuf answer(int number) {
@@ -71,6 +73,23 @@ class ReplyOrderTest {
         end(0, 1);
         assertThat(begun).containsExactly("a", "read", "b");
         assertThat(sent).containsExactly(1, 2);
+    }
+
+    @Test
+    void aWriteWaitsUntilTheTreeTakesItAndHoldsThoseBehind() {
+        order.write(10, request -> begin("a", request));
+        mayWrite = false;
+        order.write(20, request -> begin("b", request));
+        change("sync");
+        end(0, 1);
+        assertThat(begun).containsExactly("a");
+        assertThat(sent).containsExactly(1);
+        assertThat(order.waitingBytes()).isEqualTo(20);
+
+        mayWrite = true;
+        order.advance();
+        assertThat(begun).containsExactly("a", "b", "sync");
+        assertThat(order.waitingBytes()).isZero();
     }
 
     @Test

@@ -1,0 +1,19 @@
+package io.mainstay.coordination.api;
+
+import io.mainstay.coordination.tree.Identity;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The changes of one connection, which sends the next without waiting for the last. They happen in order, and none behind one that is
+/// [unavailable][CoordinationError#UNAVAILABLE] or [unknown][CoordinationError#UNKNOWN]: the client needs a new connection then.
+public interface SessionWriter {
+
+    /// Whether a change is welcome now; while all clients together have tens of megabytes under way it is not, and may be refused.
+    ///
+    /// @param later runs once when it is again, if this says no; on any thread, and must not block. The same object counts once
+    boolean hasRoom(Runnable later);
+
+    /// See [Coordination#write].
+    void write(List<Identity> who, List<Change> changes, Consumer<WriteOutcome> done);
+}
