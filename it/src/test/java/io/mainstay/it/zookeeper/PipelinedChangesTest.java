@@ -1,63 +1,49 @@
 package io.mainstay.it.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.it.zookeeper.differential.WireClient;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
 import io.mainstay.testkit.NodeProcess;
 
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
-import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.proto.ConnectResponse;
+import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.proto.DeleteRequest;
+import org.apache.zookeeper.proto.ExistsRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// ZooKeeper's own client sends changes without waiting for their answers, and the node cannot take them all.
+/// A client sends changes without waiting for their answers, and the node cannot take them all.
 class PipelinedChangesTest {
 
     private static final Duration SOON = Duration.ofMinutes(2);
-    private static final int SESSION_MS = 120_000;
 
     @TempDir Path home;
-    private final Queue<Code> answers = new ConcurrentLinkedQueue<>();
-
-    private static ZooKeeper client(int port) throws IOException {
-        ZooKeeper client = new ZooKeeper("127.0.0.1:" + port, SESSION_MS, event -> {});
-        Conditions.await("a session", SOON, () -> client.getState().isConnected());
-        return client;
-    }
-
-    private static void create(ZooKeeper client, String path) throws Exception {
-        client.create(path, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-    }
-
-    /// Asks until the client has a connection that lasts.
-    private static boolean exists(ZooKeeper client, String path) throws Exception {
-        while (true) {
-            try {
-                return client.exists(path, false) != null;
-            } catch (KeeperException.ConnectionLossException again) {
-                assertThat(client.getState().isAlive()).isTrue();
-            }
-        }
-    }
 
     /// Three times the bytes that a tree has under way at most.
     @Test
     void whoSendsTooMuchIsHeldBack() throws Exception {
         int changes = 220;
         byte[] data = new byte[900_000];
+        Queue<Code> answers = new ConcurrentLinkedQueue<>();
         try (NodeProcess node = NodeProcess.start(home);
-                ZooKeeper client = client(node.zooKeeperPort())) {
-            create(client, "/large");
+                ZooKeeper client =
+                        new ZooKeeper("127.0.0.1:" + node.zooKeeperPort(), 40_000, _ -> {})) {
+            Conditions.await("a session", SOON, () -> client.getState().isConnected());
+            client.create("/large", data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             for (int version = 0; version < changes; version++) {
                 client.setData(
                         "/large",
@@ -71,37 +57,37 @@ class PipelinedChangesTest {
         }
     }
 
-    /// A full disk takes deletions.
+    private static CreateRequest creation(String path) {
+        return new CreateRequest(path, new byte[0], Ids.OPEN_ACL_UNSAFE, 0);
+    }
+
+    private static boolean exists(WireClient client, String path) throws IOException {
+        return client.ask(OpCode.exists, new ExistsRequest(path, false)).header().getErr() == 0;
+    }
+
+    /// A full disk takes deletions, and sessions that come back.
     @Test
     void aDeletionDoesNotHappenBehindACreationThatWasRefused() throws Exception {
-        int port = HeldPorts.take();
-        String[] roomy = {
-            "zookeeper.tree-ports=" + port, "coordination.max-session-ms=" + SESSION_MS
-        };
-        NodeProcess first = NodeProcess.start(home, roomy);
-        try (first;
-                ZooKeeper client = client(port)) {
-            create(client, "/old");
-            first.terminate();
-            try (NodeProcess _ =
-                    NodeProcess.start(home, roomy[0], roomy[1], "disk.watermark-bytes=1024GiB")) {
-                assertThat(exists(client, "/old")).isTrue();
-                client.create(
-                        "/new",
-                        new byte[0],
-                        ZooDefs.Ids.OPEN_ACL_UNSAFE,
-                        CreateMode.PERSISTENT,
-                        (int code, String _, Object _, String _) -> answers.add(Code.get(code)),
-                        null);
-                client.delete("/old", -1, (code, _, _) -> answers.add(Code.get(code)), null);
-                Conditions.await("both answers", SOON, () -> answers.size() == 2);
+        ConnectResponse session;
+        try (NodeProcess node = NodeProcess.start(home);
+                WireClient client = new WireClient(node.zooKeeperPort())) {
+            session = client.greet(0, new byte[16], 0);
+            client.ask(OpCode.create, creation("/old"));
+        }
+        DeleteRequest deletion = new DeleteRequest("/old", -1);
+        try (NodeProcess node = NodeProcess.start(home, "disk.watermark-bytes=1024GiB");
+                WireClient first = new WireClient(node.zooKeeperPort());
+                WireClient second = new WireClient(node.zooKeeperPort())) {
+            first.greet(session.getSessionId(), session.getPasswd(), 0);
+            first.sendAhead(OpCode.create, creation("/new"));
+            assertThatThrownBy(() -> first.ask(OpCode.delete, deletion))
+                    .isInstanceOf(EOFException.class);
 
-                assertThat(answers.peek()).isEqualTo(Code.CONNECTIONLOSS);
-                assertThat(exists(client, "/new")).isFalse();
-                // A client that is told of the first before it has sent the second sends that on
-                // its next connection.
-                assertThat(exists(client, "/old")).isEqualTo(!answers.contains(Code.OK));
-            }
+            second.greet(session.getSessionId(), session.getPasswd(), 0);
+            assertThat(exists(second, "/new")).isFalse();
+            assertThat(exists(second, "/old")).isTrue();
+            second.ask(OpCode.delete, deletion);
+            assertThat(exists(second, "/old")).isFalse();
         }
     }
 }

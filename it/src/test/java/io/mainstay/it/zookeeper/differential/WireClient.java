@@ -11,6 +11,7 @@ import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.proto.WatcherEvent;
 import org.jspecify.annotations.Nullable;
 
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -22,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// One connection with ZooKeeper's frames, one request at a time. It checks nothing that it sends, so that a server is asked what stock clients hold back.
-final class WireClient implements AutoCloseable {
+public final class WireClient implements AutoCloseable {
 
     private static final int PING_XID = -2;
     private static final int EVENT_XID = -1;
@@ -38,17 +39,17 @@ final class WireClient implements AutoCloseable {
     record Event(long zxid, WatcherEvent event) {}
 
     /// @param body what follows the header
-    record Answer(ReplyHeader header, byte[] body) {}
+    public record Answer(ReplyHeader header, byte[] body) {}
 
-    WireClient(int port) throws IOException {
+    public WireClient(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(PATIENCE_MS);
         in = new DataInputStream(socket.getInputStream());
-        out = new DataOutputStream(socket.getOutputStream());
+        out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
     }
 
-    ConnectResponse greet(long session, byte[] password, long seen) throws IOException {
+    public ConnectResponse greet(long session, byte[] password, long seen) throws IOException {
         send(
                 archive ->
                         new ConnectRequest(0, seen, 30_000, session, password, false)
@@ -67,10 +68,10 @@ final class WireClient implements AutoCloseable {
         writing.to(BinaryOutputArchive.getArchive(bytes));
         out.writeInt(bytes.size());
         bytes.writeTo(out);
-        out.flush();
     }
 
     private byte[] frame() throws IOException {
+        out.flush();
         byte[] frame = new byte[in.readInt()];
         in.readFully(frame);
         return frame;
@@ -81,11 +82,16 @@ final class WireClient implements AutoCloseable {
     }
 
     /// @param body `null`: none
-    Answer ask(int type, @Nullable Record body) throws IOException {
+    public Answer ask(int type, @Nullable Record body) throws IOException {
         return ask(type, ++xid, body);
     }
 
-    private Answer ask(int type, int number, @Nullable Record body) throws IOException {
+    /// A request that leaves in one piece with the next; an answer to it is a fault.
+    public void sendAhead(int type, Record body) throws IOException {
+        send(type, ++xid, body);
+    }
+
+    private void send(int type, int number, @Nullable Record body) throws IOException {
         send(
                 archive -> {
                     new RequestHeader(number, type).serialize(archive, "");
@@ -93,6 +99,10 @@ final class WireClient implements AutoCloseable {
                         body.serialize(archive, "");
                     }
                 });
+    }
+
+    private Answer ask(int type, int number, @Nullable Record body) throws IOException {
+        send(type, number, body);
         while (true) {
             byte[] frame = frame();
             ReplyHeader header = new ReplyHeader();
