@@ -62,7 +62,8 @@ public final class CoordinationBench implements Callable<Integer> {
 
     @Option(
             names = "--bytes",
-            description = "of the data of a znode, up to 60,000 (default: ${DEFAULT-VALUE})")
+            description =
+                    "of a znode's data; 60,000 at most with --bare (default: ${DEFAULT-VALUE})")
     private int bytes = Load.USUAL_BYTES;
 
     @Option(
