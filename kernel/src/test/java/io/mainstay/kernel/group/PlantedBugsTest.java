@@ -44,19 +44,23 @@ class PlantedBugsTest {
                 });
     }
 
-    /// Leaders whose disks are slower than those of their followers.
+    /// All lose power while one follower alone has synced an entry: the leader's disk stalls, and the other follower is cut off or stalls, too.
     private static FaultMix memoryOfSlowDisks() {
         return FaultMix.aimed(
                 mix -> {
-                    mix.chaosMs = 5_000;
-                    mix.memoryShare = 0.9;
-                    mix.stallMs = 150;
+                    mix.chaosMs = 15_000;
+                    mix.opMs = 30;
+                    mix.submitShare = 0;
+                    mix.memoryShare = 1;
+                    mix.stallMs = 200;
                     mix.longestStallMs = 400;
-                    mix.syncMs = 25;
-                    mix.powerMs = 300;
-                    mix.blackoutMs = 900;
-                    mix.cutMs = 600;
+                    mix.blackoutMs = 800;
+                    mix.cutMs = 400;
+                    mix.powerMs = 0;
                     mix.killMs = 0;
+                    mix.throwMs = 0;
+                    mix.resignMs = 0;
+                    mix.endMs = 0;
                     mix.snapshotBytes = 200_000;
                 });
     }
@@ -145,7 +149,7 @@ class PlantedBugsTest {
                 Plants::snapshotsTakenOverWithoutBodies,
                 ShelfWorkload::new),
         MEMORY_SHOWN_BY_EVERY_LEADER(
-                40, PlantedBugsTest::memoryOfSlowDisks, Plants::memoryShownByEveryLeader),
+                100, PlantedBugsTest::memoryOfSlowDisks, Plants::memoryShownByEveryLeader),
         VOTES_NOT_HELD(40, PlantedBugsTest::votesOnSlowDisks, Plants::votesNotHeld),
         READS_NOT_CONFIRMED(60, PlantedBugsTest::readsWhileCut, Plants::readsNotConfirmed),
         ELECTION_STATE_NOT_WRITTEN(60, PlantedBugsTest::votes, Plants::electionStateNotWritten),
