@@ -63,7 +63,8 @@ class DamagedRecordTest {
                                             .contains(damaged.getFileName() + " is damaged");
                         });
                 assertThat(got).isEqualTo(texts(HIT));
-                assertThat(node.process().log()).contains("partition 0 of topic worn cannot be read");
+                assertThat(node.process().log())
+                        .contains("partition 0 of topic worn cannot be read");
 
                 endWith('x');
                 Conditions.await(
