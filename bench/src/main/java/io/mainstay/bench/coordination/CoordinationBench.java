@@ -96,7 +96,8 @@ public final class CoordinationBench implements Callable<Integer> {
             System.out.println("starting the servers; their logs: " + work);
             if (only.stream().anyMatch(what -> !what.equals("leader"))) {
                 servers.add(node(work));
-                servers.add(zooKeeper(java, benchClasspath, work));
+                Path data = Files.createDirectories(work.resolve("zookeeper"));
+                servers.add(peer("ZooKeeper", ZooKeeperServer.class, data));
                 alone(servers, work);
             }
         } finally {
@@ -117,7 +118,7 @@ public final class CoordinationBench implements Callable<Integer> {
         }
         List<String> changes = CHANGES.stream().filter(only::contains).toList();
         if (!changes.isEmpty() && bare) {
-            try (ServerProcess floor = bare(java, benchClasspath, work)) {
+            try (ServerProcess floor = peer("bare", BareServer.class, work.resolve("bare"))) {
                 changes(Stream.concat(servers.stream(), Stream.of(floor)).toList(), changes);
             }
         } else if (!changes.isEmpty()) {
@@ -186,28 +187,13 @@ public final class CoordinationBench implements Callable<Integer> {
                 "zookeeper.max-connections-per-address=100000");
     }
 
-    private static ServerProcess zooKeeper(String java, String classpath, Path work)
+    /// @param main takes a port and `data`; its log lies beside that
+    private ServerProcess peer(String name, Class<?> main, Path data)
             throws IOException, InterruptedException {
         int port = ServerProcess.freePort();
-        List<String> command = ServerProcess.jvm(java, classpath);
-        command.addAll(
-                List.of(
-                        ZooKeeperServer.class.getName(),
-                        Integer.toString(port),
-                        Files.createDirectories(work.resolve("zookeeper")).toString()));
-        return ServerProcess.started("ZooKeeper", command, port, work.resolve("zookeeper.log"));
-    }
-
-    private static ServerProcess bare(String java, String classpath, Path work)
-            throws IOException, InterruptedException {
-        int port = ServerProcess.freePort();
-        List<String> command = ServerProcess.jvm(java, classpath);
-        command.addAll(
-                List.of(
-                        BareServer.class.getName(),
-                        Integer.toString(port),
-                        work.resolve("bare").toString()));
-        return ServerProcess.started("bare", command, port, work.resolve("bare.log"));
+        List<String> command = ServerProcess.jvm(java, benchClasspath);
+        command.addAll(List.of(main.getName(), Integer.toString(port), data.toString()));
+        return ServerProcess.started(name, command, port, Path.of(data + ".log"));
     }
 
     private static void measure(ServerProcess server, Load load, Medians medians) throws Exception {
