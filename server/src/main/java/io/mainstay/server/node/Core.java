@@ -186,6 +186,18 @@ record Core(
         groups.delayCommits(
                 Duration.of(config.values().number("journal.commit-delay-us"), ChronoUnit.MICROS));
         groups.start();
+        Core core =
+                new Core(platform, journal, groups, services, List.copyOf(domains), cluster, parts);
+        return RemovalWatch.during(cluster.removed(), () -> core.begin(config, placement, watch))
+                ? core
+                : null;
+    }
+
+    /// Waits until the raft groups are served, and starts the domains.
+    ///
+    /// @return false: it is to be opened again, and has copies of queues then
+    private boolean begin(NodeConfig config, PlacementMachine placement, StartWatch watch)
+            throws IOException, InterruptedException {
         Readiness readiness = new Readiness(groups, cluster);
         watch.step(readiness::waitsFor);
         if (!readiness.await(READY)) {
@@ -211,7 +223,7 @@ record Core(
                 && cluster.isAmongFirst(COPIES)) {
             LOG.info("this node gets copies of what queues hold");
             groups.takeQueues(placement.placement().queues().groups());
-            return null;
+            return false;
         }
         groups.writeUpTo(() -> placement.placement().level());
         services.offer(Cluster.class, cluster);
@@ -230,7 +242,7 @@ record Core(
             domain.start(groups);
         }
         parts.add(() -> handOver(groups));
-        return new Core(platform, journal, groups, services, List.copyOf(domains), cluster, parts);
+        return true;
     }
 
     private static List<StateMachine<?, ?>> machines(

@@ -17,13 +17,9 @@ record Readiness(RaftGroups groups, Cluster cluster) {
     ///
     /// @param stuck without any progress of theirs for so long it gives up
     /// @return false if it gave up, or if a raft group needs a later release
-    /// @throws NodeStartException if the node belongs to no cluster any more
-    boolean await(Duration stuck) throws NodeStartException, InterruptedException {
+    boolean await(Duration stuck) throws InterruptedException {
         long before = -1;
         for (int still = 0; !groups.awaitReady(LOOK); still++) {
-            if (cluster.removed().isDone()) {
-                throw new NodeStartException(cluster.removed().join());
-            }
             long progress = progress();
             if (progress != before || !cluster.away().isEmpty()) {
                 still = 0;

@@ -4,6 +4,7 @@ import io.mainstay.kernel.cluster.Address;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
+import io.mainstay.server.config.Settings;
 import io.mainstay.server.house.House;
 
 import java.io.IOException;
@@ -50,7 +51,17 @@ final class Cores implements AutoCloseable {
         return start(name, more);
     }
 
+    /// Starts a node that was closed as another program.
+    Core startAgain(String name, House house) throws IOException, ConfigException {
+        return start(name, Map.of(), Settings.of(house));
+    }
+
     private Core start(String name, Map<String, String> more) throws IOException, ConfigException {
+        return start(name, more, Settings.mainstay());
+    }
+
+    private Core start(String name, Map<String, String> more, Settings known)
+            throws IOException, ConfigException {
         Map<String, String> all = new HashMap<>(settings);
         all.putAll(more);
         all.put("data.dir", directory.resolve(name).toString());
@@ -60,7 +71,7 @@ final class Cores implements AutoCloseable {
         House.MAINSTAY.heads().stream()
                 .flatMap(head -> head.ports().stream())
                 .forEach(port -> all.put(port.id() + ".enabled", "false"));
-        Core core = Core.open(ConfigLoader.load(null, all, Map.of()));
+        Core core = Core.open(ConfigLoader.load(known, null, all, Map.of()));
         nodes.put(name, core);
         core.domains().forEach(Domain::opened);
         core.cluster().started(Map.of());

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// The change that a node begins with. While a cluster is busy or elects a leader it may come to nothing, and is made again; done twice it does no harm.
@@ -23,10 +24,14 @@ final class FirstChange {
 
     /// Returns when it is done.
     ///
-    /// @param most how long it is tried
+    /// @param most how long it is tried while all nodes answer
+    /// @param othersAway whether some do not: they are waited for as long as it takes, since a start anew would not find more of them
     /// @throws IOException with a sentence for people
     static void make(
-            Supplier<CompletableFuture<TopologyOutcome>> change, Duration most, Clock clock)
+            Supplier<CompletableFuture<TopologyOutcome>> change,
+            Duration most,
+            BooleanSupplier othersAway,
+            Clock clock)
             throws IOException, InterruptedException {
         long end = clock.nanoTime() + most.toNanos();
         while (true) {
@@ -39,7 +44,11 @@ final class FirstChange {
             if (outcome instanceof TopologyOutcome.Done) {
                 return;
             }
-            if (!mayPass(outcome) || clock.nanoTime() - end >= 0) {
+            boolean waits = othersAway.getAsBoolean();
+            if (waits) {
+                end = clock.nanoTime() + most.toNanos();
+            }
+            if (!mayPass(outcome) || !waits && clock.nanoTime() - end >= 0) {
                 throw new IOException("messaging could not begin: " + outcome);
             }
             TimeUnit.MILLISECONDS.sleep(AGAIN_MS);

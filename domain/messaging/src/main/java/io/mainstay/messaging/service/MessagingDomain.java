@@ -111,6 +111,13 @@ public final class MessagingDomain implements Domain {
                 .orElse(true);
     }
 
+    private boolean areOthersAway() {
+        return context.services()
+                .find(Cluster.class)
+                .filter(cluster -> !cluster.away().isEmpty())
+                .isPresent();
+    }
+
     /// Whether all nodes read a start that leaves to the others what is theirs.
     private boolean mayTellOfOthers() {
         return context.placement().placement().level() >= FormatLevel.AUTHORITIES;
@@ -123,6 +130,7 @@ public final class MessagingDomain implements Domain {
         FirstChange.make(
                 () -> service.begin(isAlone() || !mayTellOfOthers()),
                 READY,
+                this::areOthersAway,
                 context.platform().clock());
         context.services()
                 .find(Cluster.class)

@@ -33,19 +33,29 @@ class FirstChangeTest {
     @Test
     void whatCameToNothingIsDoneAgain() throws Exception {
         outcomes.addAll(List.of(new Unknown("silent"), NO_LEADER, new Done(null, true)));
-        FirstChange.make(this::next, Duration.ofMinutes(1), clock);
+        FirstChange.make(this::next, Duration.ofMinutes(1), () -> false, clock);
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void nodesThatAreAwayAreWaitedFor() throws Exception {
+        outcomes.addAll(List.of(NO_LEADER, NO_LEADER, new Done(null, true)));
+        FirstChange.make(this::next, Duration.ZERO, () -> true, clock);
         assertThat(outcomes).isEmpty();
     }
 
     @Test
     void notForEverAndNotWhatWillNeverBe() {
         outcomes.addAll(List.of(NO_LEADER, new Done(null, true)));
-        assertThatThrownBy(() -> FirstChange.make(this::next, Duration.ZERO, clock))
+        assertThatThrownBy(() -> FirstChange.make(this::next, Duration.ZERO, () -> false, clock))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no leader");
         outcomes.clear();
         outcomes.add(new Refused(Reason.ACCESS_REFUSED, "never"));
-        assertThatThrownBy(() -> FirstChange.make(this::next, Duration.ofMinutes(1), clock))
+        assertThatThrownBy(
+                        () ->
+                                FirstChange.make(
+                                        this::next, Duration.ofMinutes(1), () -> false, clock))
                 .hasMessageContaining("never");
     }
 }

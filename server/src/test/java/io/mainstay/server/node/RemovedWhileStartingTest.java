@@ -1,0 +1,69 @@
+package io.mainstay.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.mainstay.kernel.domain.Domain;
+import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.server.house.House;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+
+/// A node whose raft groups were served hears, while a domain still waits for the others, that it is none of them.
+@Timeout(300)
+class RemovedWhileStartingTest {
+
+    @TempDir Path directory;
+
+    /// Has its node taken out, and waits for what does not come.
+    private record Waiting(Core other) implements Domain {
+
+        @Override
+        public String name() {
+            return "waiting";
+        }
+
+        @Override
+        public List<StateMachine<?, ?>> machines(GroupInfo group) {
+            return List.of();
+        }
+
+        @Override
+        public void start(RaftGroups groups) throws InterruptedException {
+            other.cluster().remove(groups.nodeId()).join();
+            new CountDownLatch(1).await();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void theStartEndsAndSaysWhy() throws Exception {
+        try (Cores nodes = new Cores(directory, Map.of())) {
+            Core one = nodes.start("one");
+            nodes.join("two", one);
+            Core three = nodes.join("three", one);
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> one.groups().meta().status().voters().size() == 3);
+            three.close();
+
+            House house = House.MAINSTAY.with(context -> new Waiting(one));
+            assertThatThrownBy(() -> nodes.startAgain("three", house))
+                    .isInstanceOf(NodeStartException.class)
+                    .hasMessageContaining("was taken out of its cluster");
+            assertThat(Thread.interrupted()).isFalse();
+        }
+    }
+}
