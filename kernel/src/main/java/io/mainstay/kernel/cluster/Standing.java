@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,11 +25,8 @@ final class Standing {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /// Who does not answer as a node is asked with the first look, and after so many at which it did not.
-    private static final int LOOKS_BETWEEN = 5;
-
-    /// Likewise where this node hears a leader, and so is hardly the one that was taken out: a question costs a node that has just started as much as all its connections.
-    private static final int LOOKS_BETWEEN_IF_HEARD = 30;
+    /// For who is known to be there: on a busy machine it takes its time.
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     static final String SENTENCE =
             "this node was taken out of its cluster, and its data directory belongs to none: start it with --discard, which puts aside what is there, and it can join"
@@ -40,11 +38,7 @@ final class Standing {
     private final MembersMachine machine;
     private final RaftGroups groups;
     private final CompletableFuture<String> removed;
-
-    /// By node: at how many looks in a row it did not answer.
-    private final Map<Integer, Integer> silent = new HashMap<>();
-
-    private boolean hasLooked;
+    private final Doubts doubts = new Doubts();
 
     /// @param removed completes with a sentence for people when this node was taken out
     Standing(
@@ -69,24 +63,23 @@ final class Standing {
         if (removed.isDone()) {
             return;
         }
-        boolean first = !hasLooked;
-        hasLooked = true;
-        int between = groups.meta().hearsLeader() ? LOOKS_BETWEEN_IF_HEARD : LOOKS_BETWEEN;
-        silent.keySet().retainAll(others.keySet());
-        others.keySet().forEach(node -> silent.merge(node, 1, Integer::sum));
-        silent.replaceAll((node, looks) -> link.isConnected(node) ? 0 : looks);
+        Map<Integer, Doubts.Talk> talks = new HashMap<>();
+        others.keySet().forEach(node -> talks.put(node, talk(node)));
+        List<Integer> asked = doubts.look(talks, groups.meta().hearsLeader());
         if (groups.directoryId().equals(machine.members().former().get(groups.nodeId()))
                 || others.entrySet().stream()
-                        .filter(other -> isAsked(other.getKey(), first, between))
-                        .anyMatch(other -> saysRemoved(other.getValue()))) {
+                        .filter(other -> asked.contains(other.getKey()))
+                        .anyMatch(other -> saysRemoved(other.getKey(), other.getValue()))) {
             markRemoved();
             removed.complete(SENTENCE);
         }
     }
 
-    private boolean isAsked(int node, boolean first, int between) {
-        int looks = silent.getOrDefault(node, 0);
-        return looks > 0 && (first || looks % between == 0);
+    private Doubts.Talk talk(int node) {
+        if (link.isConnected(node)) {
+            return Doubts.Talk.TALKS;
+        }
+        return link.isTurnedAwayBy(node) ? Doubts.Talk.REFUSES : Doubts.Talk.SILENT;
     }
 
     /// Begins with an empty token, as no invitation does, and a number of its own: see [Greeting#question].
@@ -98,7 +91,8 @@ final class Standing {
     }
 
     /// False if it does not answer, or knows nothing of it.
-    private boolean saysRemoved(String address) {
+    private boolean saysRemoved(int node, String address) {
+        Duration timeout = link.isTurnedAwayBy(node) ? PATIENCE : TIMEOUT;
         ByteBuffer question =
                 new FieldWriter(64)
                         .bytes(new byte[0])
@@ -107,7 +101,7 @@ final class Standing {
                         .finish();
         try {
             ByteBuffer answer =
-                    JoinCall.ask(PeerBook.socket(address), keys.authority(), question, TIMEOUT);
+                    JoinCall.ask(PeerBook.socket(address), keys.authority(), question, timeout);
             return new FieldReader(answer).flag();
         } catch (IOException | RuntimeException away) {
             return false;

@@ -53,6 +53,7 @@ final class OutgoingPeer {
     private volatile @Nullable Open open;
 
     private volatile boolean closed;
+    private volatile boolean turnedAway;
     private @Nullable Channel connecting;
     private long waitMs;
     private boolean toldUnreachable;
@@ -95,6 +96,11 @@ final class OutgoingPeer {
     @Nullable MessageVersions reads() {
         Open now = open;
         return now == null ? null : now.reads;
+    }
+
+    /// Whether the peer is there, and said at the last attempt that it does not talk to this node. Any thread.
+    boolean isTurnedAway() {
+        return turnedAway;
     }
 
     /// False if the peer is away, or has read so little that the queue is full: the frame is dropped.
@@ -182,6 +188,7 @@ final class OutgoingPeer {
     }
 
     private void failed(Throwable why) {
+        turnedAway = false;
         if (!closed) {
             tell("node %d cannot be reached at %s: %s", why.getMessage());
             if (why instanceof ConnectException && !(why instanceof ConnectTimeoutException)) {
@@ -266,6 +273,7 @@ final class OutgoingPeer {
                 return;
             }
             String refused = Hello.refused(frame);
+            turnedAway = refused != null;
             Hello answer = refused == null ? Hello.decode(frame) : null;
             String objection = answer == null ? refused : objection(answer, context.channel());
             if (answer != null && objection == null) {

@@ -316,6 +316,12 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         return isSelf(node) || peer != null && peer.lane(Lane.CALLS).reads() != null;
     }
 
+    /// Whether that node is there and refuses to talk to this one, as far as is known.
+    public boolean isTurnedAwayBy(int node) {
+        Peer peer = peers.get(node);
+        return peer != null && peer.lanes.values().stream().anyMatch(OutgoingPeer::isTurnedAway);
+    }
+
     @Override
     public void answer(int node, ByteBuffer frame) {
         Channel channel = asking.get(node);

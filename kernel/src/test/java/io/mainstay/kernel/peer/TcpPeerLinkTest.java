@@ -291,6 +291,21 @@ class TcpPeerLinkTest {
     }
 
     @Test
+    void whoRefusesIsToldFromWhoIsAway() throws IOException {
+        TcpPeerLink one = listen(1, 0, new Ear());
+        TcpPeerLink two = listen(2, 0, new Ear());
+        one.connect(Map.of(2, addresses.get(two)));
+        await().atMost(LONG).until(() -> one.isTurnedAwayBy(2));
+        two.connect(Map.of(1, addresses.get(one)));
+        await().atMost(LONG).until(() -> one.isConnected(2) && !one.isTurnedAwayBy(2));
+        two.connect(Map.of());
+        await().atMost(LONG).until(() -> one.isTurnedAwayBy(2));
+        two.close();
+        await().atMost(LONG).until(() -> !one.isTurnedAwayBy(2));
+        assertThat(one.isConnected(2)).isFalse();
+    }
+
+    @Test
     void strangersAreToldWhyTheyAreRefused() throws IOException {
         Ear ear = new Ear();
         TcpPeerLink two = two(ear);
