@@ -5,12 +5,15 @@ import io.mainstay.bench.coordination.CoordinationBench;
 import io.mainstay.bench.gateway.GatewayBench;
 import io.mainstay.bench.kernel.KernelBench;
 import io.mainstay.bench.log.KafkaBench;
+import io.mainstay.bench.process.Steal;
 import io.mainstay.bench.registry.ClusterBench;
 import io.mainstay.bench.registry.RegistryBench;
 import io.mainstay.bench.transactions.TransactionBench;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+
+import java.util.Optional;
 
 /// Measures this machine: what Mainstay needs beside what it could not do without, and beside the peer, in turn in one run.
 @Command(
@@ -33,6 +36,15 @@ public final class Bench {
     private Bench() {}
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new Bench()).execute(args));
+        Optional<Steal> before = Steal.now();
+        int code = new CommandLine(new Bench()).execute(args);
+        before.flatMap(then -> Steal.now().map(now -> now.percentSince(then)))
+                .filter(percent -> percent > 0)
+                .ifPresent(
+                        percent ->
+                                System.out.printf(
+                                        "%nthe machine's host took %d %% of the processor time that was wanted%n",
+                                        percent));
+        System.exit(code);
     }
 }
