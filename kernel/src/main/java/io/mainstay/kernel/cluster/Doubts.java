@@ -37,8 +37,8 @@ final class Doubts {
         others.forEach(
                 (node, talk) -> {
                     Since before = known.get(node);
-                    boolean same = before != null && before.talk == talk;
-                    known.put(node, new Since(talk, same ? before.looks + 1 : 1));
+                    int looks = before != null && before.talk == talk ? before.looks : 0;
+                    known.put(node, new Since(talk, looks + 1));
                 });
         int between = hearsLeader ? LOOKS_BETWEEN_IF_HEARD : LOOKS_BETWEEN;
         return known.entrySet().stream()
