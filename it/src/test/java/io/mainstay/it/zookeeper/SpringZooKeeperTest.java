@@ -14,6 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 
 /// The example `spring-zookeeper`: stock Spring Cloud ZooKeeper on the port of a node. Its applications find each other and what they are configured with, also after the node was killed.
 class SpringZooKeeperTest {
@@ -51,6 +53,14 @@ class SpringZooKeeperTest {
                                 && program.said("instances").getLast().split(" ").length == count);
     }
 
+    private static void awaitInstances(SpringProgram program, String ports) {
+        program.await(
+                "instances " + ports,
+                () ->
+                        !program.said("instances").isEmpty()
+                                && program.said("instances").getLast().equals(ports));
+    }
+
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
@@ -66,14 +76,19 @@ class SpringZooKeeperTest {
                 awaitGreeting(one, "hello");
                 try (SpringProgram two = launch(node, "two")) {
                     awaitInstances(one, 2);
-                    awaitInstances(two, 2);
+                    String both =
+                            Collections.max(
+                                    one.said("instances"), Comparator.comparingInt(String::length));
+                    assertThat(both.split(" ")).doesNotHaveDuplicates().hasSize(2);
+                    awaitInstances(two, both);
                     node.kill();
                     node.startAgain();
                     client.setData().forPath(GREETING, bytes("good morning"));
                     awaitGreeting(one, "good morning");
                     awaitGreeting(two, "good morning");
-                    assertThat(two.said("instances").getLast())
-                            .isEqualTo(one.said("instances").getLast());
+                    // Curator deletes its instance and makes it anew whenever it connects again.
+                    awaitInstances(one, both);
+                    awaitInstances(two, both);
                     two.process().terminate();
                     awaitInstances(one, 1);
                 }
