@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.function.Predicate;
 
 /// The example `spring-zookeeper`: stock Spring Cloud ZooKeeper on the port of a node. Its applications find each other and what they are configured with, also after the node was killed.
 class SpringZooKeeperTest {
@@ -37,28 +38,28 @@ class SpringZooKeeperTest {
         return "127.0.0.1:" + node.zooKeeperPort();
     }
 
-    private static void awaitGreeting(SpringProgram program, String greeting) {
+    /// Until the last line of that kind is as wanted.
+    private static void awaitLast(
+            SpringProgram program, String kind, String what, Predicate<String> wanted) {
         program.await(
-                "greeting " + greeting,
-                () ->
-                        !program.said("greeting").isEmpty()
-                                && program.said("greeting").getLast().equals(greeting));
+                kind + ": " + what,
+                () -> !program.said(kind).isEmpty() && wanted.test(program.said(kind).getLast()));
+    }
+
+    private static void awaitGreeting(SpringProgram program, String greeting) {
+        awaitLast(program, "greeting", greeting, greeting::equals);
     }
 
     private static void awaitInstances(SpringProgram program, int count) {
-        program.await(
-                count + " instances",
-                () ->
-                        !program.said("instances").isEmpty()
-                                && program.said("instances").getLast().split(" ").length == count);
+        awaitLast(
+                program,
+                "instances",
+                count + " of them",
+                ports -> ports.split(" ").length == count);
     }
 
     private static void awaitInstances(SpringProgram program, String ports) {
-        program.await(
-                "instances " + ports,
-                () ->
-                        !program.said("instances").isEmpty()
-                                && program.said("instances").getLast().equals(ports));
+        awaitLast(program, "instances", ports, ports::equals);
     }
 
     private static byte[] bytes(String text) {
