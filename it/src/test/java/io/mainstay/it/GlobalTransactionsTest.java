@@ -100,6 +100,49 @@ class GlobalTransactionsTest {
     }
 
     @Test
+    void headersThatComeWithTheSubmitReachTheBranches() throws Exception {
+        String tcc = "{\"gid\":\"late-headers\",\"trans_type\":\"tcc\",%s}";
+        String headers = "\"branch_headers\":{\"X-Shop\":\"%s\"}";
+        post("prepare", tcc.formatted(headers.formatted("early")));
+        post(
+                "registerBranch",
+                tcc.formatted(
+                        "\"branch_id\":\"01\",\"confirm\":\"%s\",\"cancel\":\"%1$s\""
+                                .formatted(shop.url("/confirm"))));
+        post("submit", tcc.formatted(headers.formatted("late")));
+        awaitStatus("late-headers", "succeeded");
+        assertThat(shop.of("late-headers")).extracting(Branches.Call::header).containsOnly("late");
+    }
+
+    @Test
+    void retryCountShortensTheRetryLimit() throws Exception {
+        shop.answer("/broken", 500);
+        String saga =
+                "{\"gid\":\"counted\",\"trans_type\":\"saga\",\"retry_limit\":3,\"retry_count\":%d,\"steps\":[{\"action\":\"%s\"}]}";
+        assertThat(post("submit", saga.formatted(3, shop.url("/broken"))).body())
+                .contains("retry_count");
+        post("submit", saga.formatted(2, shop.url("/broken")));
+        awaitStatus("counted", "failed");
+        assertThat(shop.paths("counted")).containsExactly("/broken", "/broken");
+    }
+
+    @Test
+    void resetCronTimeRetriesOnlyWhatIsDueAfterItsTimeout() throws Exception {
+        shop.answer("/outage", 500);
+        post(
+                "submit",
+                "{\"gid\":\"outage\",\"trans_type\":\"saga\",\"retry_interval\":86400,\"steps\":[{\"action\":\"%s\"}]}"
+                        .formatted(shop.url("/outage")));
+        Conditions.await("the first call fails", SOON, () -> shown("outage").contains("said 500"));
+        shop.answer("/outage", 200);
+        String reset =
+                "http://127.0.0.1:%d/api/dtmsvr/resetCronTime?timeout=".formatted(node.dtmPort());
+        assertThat(Http.get(reset + 1_000_000).body()).contains("\"succeed_count\":0");
+        assertThat(Http.get(reset + 7_200).body()).contains("\"succeed_count\":1");
+        awaitStatus("outage", "succeeded");
+    }
+
+    @Test
     void aFailureAtTheEndOfALargeResponseUndoesTheSaga() {
         shop.answer("/verbose", " ".repeat(200_000) + "FAILURE");
         assertThatThrownBy(

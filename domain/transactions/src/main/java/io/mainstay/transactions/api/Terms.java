@@ -38,19 +38,6 @@ public record Terms(
                         : Collections.unmodifiableSortedMap(new TreeMap<>(headers));
     }
 
-    /// Returns these terms with another delay.
-    public Terms withDelay(long newDelayMs) {
-        return new Terms(
-                timeoutMs,
-                requestMs,
-                retryMs,
-                longestRetryMs,
-                giveUpMs,
-                retryLimit,
-                newDelayMs,
-                headers);
-    }
-
     /// For a saga, which ends by itself.
     public Terms withoutTimeout() {
         return new Terms(

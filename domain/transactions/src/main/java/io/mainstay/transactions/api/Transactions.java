@@ -58,7 +58,12 @@ public interface Transactions {
     void prepare(Draft draft, Consumer<TransactionOutcome> done);
 
     /// Decides that it happens. A saga or message that is not there is made; what is not there otherwise is [TransactionOutcome.NotFound].
-    void submit(Draft draft, Consumer<TransactionOutcome> done);
+    default void submit(Draft draft, Consumer<TransactionOutcome> done) {
+        submit(draft, SubmitOptions.NONE, done);
+    }
+
+    /// Submits, and gives a prepared transaction the options that the draft sets.
+    void submit(Draft draft, SubmitOptions options, Consumer<TransactionOutcome> done);
 
     /// Decides that it does not happen.
     ///

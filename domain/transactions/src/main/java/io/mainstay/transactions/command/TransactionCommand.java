@@ -4,6 +4,7 @@ import io.mainstay.transactions.api.Branch;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.Draft;
 import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.Transactions.Operation;
 
 /// One change of the transactions of a raft group.
@@ -15,9 +16,8 @@ public sealed interface TransactionCommand {
     /// Decides that it happens, and makes it if it is not there and needs no preparation.
     record Submit(Draft draft) implements TransactionCommand {}
 
-    /// Like [Submit], and a message that was prepared without a delay gets that of the draft,
-    /// counted from now. dtm's Go client sends the delay only with the submit.
-    record SubmitDelayed(Draft draft) implements TransactionCommand {}
+    /// Like [Submit], and a prepared transaction takes the options that the draft sets.
+    record SubmitWithOptions(Draft draft, SubmitOptions options) implements TransactionCommand {}
 
     record Abort(String gid, String reason) implements TransactionCommand {}
 

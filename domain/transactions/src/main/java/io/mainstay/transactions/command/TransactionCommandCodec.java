@@ -6,6 +6,7 @@ import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Answer;
 import io.mainstay.transactions.api.Mode;
 import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.Transactions.Operation;
 import io.mainstay.transactions.api.Transactions.What;
 import io.mainstay.transactions.command.TransactionCommand.Abort;
@@ -19,7 +20,7 @@ import io.mainstay.transactions.command.TransactionCommand.Prepare;
 import io.mainstay.transactions.command.TransactionCommand.Register;
 import io.mainstay.transactions.command.TransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.TransactionCommand.Submit;
-import io.mainstay.transactions.command.TransactionCommand.SubmitDelayed;
+import io.mainstay.transactions.command.TransactionCommand.SubmitWithOptions;
 import io.mainstay.transactions.command.TransactionCommand.UpdateBranch;
 
 import java.nio.ByteBuffer;
@@ -45,14 +46,14 @@ public final class TransactionCommandCodec {
     private static final int ADD_BRANCH = 10;
     private static final int UPDATE_BRANCH = 11;
     private static final int REPORT_SAGA = 12;
-    private static final int SUBMIT_DELAYED = 13;
+    private static final int SUBMIT_WITH_OPTIONS = 13;
 
     private TransactionCommandCodec() {}
 
     /// The [FormatLevel] that a member must know to read the command.
     public static int level(TransactionCommand command) {
         return switch (command) {
-            case AddBranch _, UpdateBranch _, ReportSaga _, SubmitDelayed _ -> FormatLevel.V0_3;
+            case AddBranch _, UpdateBranch _, ReportSaga _, SubmitWithOptions _ -> FormatLevel.V0_3;
             case Prepare(var draft) when draft.mode() == Mode.STATE_MACHINE -> FormatLevel.V0_3;
             case Submit(var draft) when draft.mode() == Mode.STATE_MACHINE -> FormatLevel.V0_3;
             case Finish _ -> WORKFLOW_LEVEL;
@@ -86,9 +87,11 @@ public final class TransactionCommandCodec {
                 out.number(REGISTER).text(gid);
                 out.branch(branch);
             }
-            case SubmitDelayed(var draft) -> {
-                out.number(SUBMIT_DELAYED);
+            case SubmitWithOptions(var draft, var options) -> {
+                out.number(SUBMIT_WITH_OPTIONS);
                 out.draft(draft);
+                out.number(options.hasRequestTimeout() ? 1 : 0)
+                        .number(options.hasRetryInterval() ? 1 : 0);
             }
             case AddBranch(String gid, var branch) -> {
                 out.number(ADD_BRANCH).text(gid);
@@ -129,7 +132,9 @@ public final class TransactionCommandCodec {
         return switch (kind) {
             case PREPARE -> new Prepare(in.draft());
             case SUBMIT -> new Submit(in.draft());
-            case SUBMIT_DELAYED -> new SubmitDelayed(in.draft());
+            case SUBMIT_WITH_OPTIONS ->
+                    new SubmitWithOptions(
+                            in.draft(), new SubmitOptions(in.number() != 0, in.number() != 0));
             case ABORT -> new Abort(in.text(), in.text());
             case REGISTER -> new Register(in.text(), in.branch());
             case ADD_BRANCH -> new AddBranch(in.text(), in.branch());

@@ -18,6 +18,7 @@ import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.Mode;
 import io.mainstay.transactions.api.Report;
 import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.Terms;
 import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionOutcome;
@@ -35,7 +36,7 @@ import io.mainstay.transactions.command.TransactionCommand.Prepare;
 import io.mainstay.transactions.command.TransactionCommand.Register;
 import io.mainstay.transactions.command.TransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.TransactionCommand.Submit;
-import io.mainstay.transactions.command.TransactionCommand.SubmitDelayed;
+import io.mainstay.transactions.command.TransactionCommand.SubmitWithOptions;
 import io.mainstay.transactions.command.TransactionCommand.UpdateBranch;
 import io.mainstay.transactions.command.TransactionCommandCodec;
 
@@ -217,28 +218,32 @@ public final class TransactionService implements Transactions, AutoCloseable {
     }
 
     @Override
-    public void submit(Draft draft, Consumer<TransactionOutcome> done) {
-        if (draft.mode() != Mode.MESSAGE || draft.terms().delayMs() <= 0) {
+    public void submit(Draft draft, SubmitOptions options, Consumer<TransactionOutcome> done) {
+        // A saga is never prepared.
+        if (draft.mode() == Mode.SAGA || !options.setsAnyOf(draft.terms())) {
             submit(draft, Submit::new, done);
         } else if (isFinalized()) {
-            submit(draft, SubmitDelayed::new, done);
+            submit(draft, whole -> new SubmitWithOptions(whole, options), done);
         } else {
-            read(draft.gid(), found -> submitDelayedAtLevel4(draft, found, done));
+            read(draft.gid(), found -> submitAtLevel4(draft, options, found, done));
         }
     }
 
-    /// Rejects a delay that [Submit] would ignore.
-    private void submitDelayedAtLevel4(
-            Draft draft, TransactionOutcome found, Consumer<TransactionOutcome> done) {
+    /// Rejects options that [Submit] would ignore.
+    private void submitAtLevel4(
+            Draft draft,
+            SubmitOptions options,
+            TransactionOutcome found,
+            Consumer<TransactionOutcome> done) {
         if (found instanceof Refused) {
             done.accept(found);
         } else if (found instanceof Done(var now)
                 && now.status() == Status.PREPARED
-                && now.terms().delayMs() == 0) {
+                && !options.merge(now.terms(), draft.terms(), 0).equals(now.terms())) {
             done.accept(
                     new Refused(
                             Reason.INVALID,
-                            "A delay that was not sent with the prepare needs format level 5: upgrade all nodes, then run 'mainstay cluster finalize'. The message stays prepared."));
+                            "A delay, headers, request timeout or retry interval that differ from those of the prepare need format level 5: upgrade all nodes, then run 'mainstay cluster finalize'. The transaction stays prepared."));
         } else {
             submit(draft, Submit::new, done);
         }

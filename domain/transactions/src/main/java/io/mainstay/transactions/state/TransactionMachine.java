@@ -14,6 +14,7 @@ import io.mainstay.transactions.api.GlobalTransaction.Act;
 import io.mainstay.transactions.api.Leg;
 import io.mainstay.transactions.api.Mode;
 import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.Terms;
 import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionOutcome;
@@ -33,7 +34,7 @@ import io.mainstay.transactions.command.TransactionCommand.Prepare;
 import io.mainstay.transactions.command.TransactionCommand.Register;
 import io.mainstay.transactions.command.TransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.TransactionCommand.Submit;
-import io.mainstay.transactions.command.TransactionCommand.SubmitDelayed;
+import io.mainstay.transactions.command.TransactionCommand.SubmitWithOptions;
 import io.mainstay.transactions.command.TransactionCommand.UpdateBranch;
 import io.mainstay.transactions.command.TransactionCommandCodec;
 import io.mainstay.transactions.view.TransactionView;
@@ -95,7 +96,8 @@ public final class TransactionMachine
         return switch (command) {
             case Prepare(Draft draft) -> prepare(draft, timeMs);
             case Submit(Draft draft) -> submit(draft, timeMs);
-            case SubmitDelayed(Draft draft) -> submitDelayed(draft, timeMs);
+            case SubmitWithOptions(Draft draft, SubmitOptions options) ->
+                    submit(draft, options, timeMs);
             case Abort(String gid, String reason) -> abort(gid, reason, timeMs);
             case Register(String gid, Branch branch) -> register(gid, branch, timeMs);
             case AddBranch(String gid, Branch branch) -> addBranch(gid, branch, timeMs);
@@ -170,17 +172,16 @@ public final class TransactionMachine
         return done(turn);
     }
 
-    private Applied<TransactionOutcome> submitDelayed(Draft draft, long nowMs) {
+    private Applied<TransactionOutcome> submit(Draft draft, SubmitOptions options, long nowMs) {
         GlobalTransaction found = find(draft.gid());
         if (found == null
-                || found.mode() != Mode.MESSAGE
-                || draft.mode() != Mode.MESSAGE
-                || found.status() != Status.PREPARED
-                || found.terms().delayMs() > 0) {
+                || found.mode() != draft.mode()
+                || found.mode() == Mode.WORKFLOW
+                || found.status() != Status.PREPARED) {
             return submit(draft, nowMs);
         }
-        long delayMs = nowMs - found.createdMs() + draft.terms().delayMs();
-        Turn turn = new Turn(found.withTerms(found.terms().withDelay(delayMs)), nowMs);
+        Terms merged = options.merge(found.terms(), draft.terms(), nowMs - found.createdMs());
+        Turn turn = new Turn(found.withTerms(merged), nowMs);
         turn.submitted();
         return done(turn);
     }

@@ -13,6 +13,7 @@ import io.mainstay.transactions.api.Leg;
 import io.mainstay.transactions.api.Mode;
 import io.mainstay.transactions.api.Op;
 import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.Terms;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Conflict;
@@ -30,7 +31,7 @@ import io.mainstay.transactions.command.TransactionCommand.Operate;
 import io.mainstay.transactions.command.TransactionCommand.Prepare;
 import io.mainstay.transactions.command.TransactionCommand.Register;
 import io.mainstay.transactions.command.TransactionCommand.Submit;
-import io.mainstay.transactions.command.TransactionCommand.SubmitDelayed;
+import io.mainstay.transactions.command.TransactionCommand.SubmitWithOptions;
 import io.mainstay.transactions.command.TransactionCommandCodec;
 import io.mainstay.transactions.view.TransactionView;
 
@@ -104,16 +105,31 @@ class TransactionMachineTest {
     void aPreparedMessageGetsTheDelayOfItsSubmit() {
         apply(new Prepare(draft(Mode.MESSAGE, TERMS, branch("01"))));
         pass(4_000);
-        Draft delayed = draft(Mode.MESSAGE, TERMS.withDelay(30_000), branch("01"));
-        apply(new SubmitDelayed(delayed));
+        Terms withDelay = new Terms(1, 1, 1, 1, 1, 0, 30_000, TERMS.headers());
+        Draft delayed = draft(Mode.MESSAGE, withDelay, branch("01"));
+        apply(new SubmitWithOptions(delayed, SubmitOptions.NONE));
         pass(29_999);
         // A retry does not extend the delay.
-        apply(new SubmitDelayed(delayed));
+        apply(new SubmitWithOptions(delayed, SubmitOptions.NONE));
         assertThat(calls).isEmpty();
+        assertThat(now().terms().requestMs()).isEqualTo(TERMS.requestMs());
 
         pass(1);
         answer("01", Op.ACTION, CallResult.SUCCESS);
         assertThat(now().status()).isEqualTo(Status.SUCCEEDED);
+    }
+
+    @Test
+    void preparedTransactionTakesTheOptionsThatItsSubmitSets() {
+        apply(new Prepare(draft(Mode.MESSAGE, TERMS, branch("01"))));
+        Terms changed = new Terms(1, 77, 88, 99, 1, 0, 0, TERMS.headers());
+        apply(
+                new SubmitWithOptions(
+                        draft(Mode.MESSAGE, changed, branch("01")), new SubmitOptions(true, true)));
+        assertThat(now().terms())
+                .extracting(
+                        Terms::timeoutMs, Terms::requestMs, Terms::retryMs, Terms::longestRetryMs)
+                .containsExactly(TERMS.timeoutMs(), 77L, 88L, 99L);
     }
 
     @Test

@@ -98,6 +98,7 @@ final class Decisions {
         TransJson sent = read(caller, fields);
         transactions.submit(
                 sent.draft(),
+                sent.options(),
                 caller.onLoop(outcome -> caller.outcome(outcome, _ -> submitted(caller, sent))));
     }
 

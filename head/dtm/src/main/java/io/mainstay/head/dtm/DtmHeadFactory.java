@@ -106,7 +106,7 @@ public final class DtmHeadFactory implements HeadFactory {
                 new DtmCalls(transactions, decisions, context.node().version(), node::metrics)
                         .routes());
         routes.addAll(new JsonRpcCalls(decisions.calls()).routes());
-        routes.addAll(new DtmQueries(transactions).routes());
+        routes.addAll(new DtmQueries(transactions, context.platform().clock()).routes());
         routes.addAll(new TopicCalls(transactions.topics(), rights).routes());
         WebServerConfig web = WebServerConfig.of(context, PORT);
         WebServer server =

@@ -3,6 +3,7 @@ package io.mainstay.head.dtm;
 import static io.vertx.core.http.HttpMethod.GET;
 
 import io.mainstay.head.dtm.DtmRoute.Need;
+import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.Transactions;
 import io.mainstay.transactions.api.Transactions.Operation;
@@ -20,8 +21,10 @@ final class DtmQueries {
     private static final int MOST = 1_000;
 
     private final Transactions transactions;
+    private final Clock clock;
 
-    DtmQueries(Transactions transactions) {
+    DtmQueries(Transactions transactions, Clock clock) {
+        this.clock = clock;
         this.transactions = transactions;
     }
 
@@ -83,11 +86,18 @@ final class DtmQueries {
         }
     }
 
-    /// Calls at once what waits, after services were out of order.
+    /// Retries stalled calls at once, after an outage of services. With `timeout`, only the
+    /// transactions whose next retry is more than that many seconds away.
     private void retryAll(DtmRequest request) throws BadTransException {
         int limit = (int) request.number("limit", 100, MOST);
+        long timeoutSeconds = request.number("timeout", -1, Integer.MAX_VALUE);
+        long afterMs =
+                timeoutSeconds < 0 ? Long.MIN_VALUE : clock.wallMs() + timeoutSeconds * 1_000;
         List<GlobalTransaction> waiting =
-                transactions.list(GlobalTransaction::isHeldUp, Position.START, limit + 1);
+                transactions.list(
+                        each -> each.isHeldUp() && each.dueMs() > afterMs,
+                        Position.START,
+                        limit + 1);
         Operation retry = new Operation(What.RETRY, "", request.principal().shown(), "");
         int count = Math.min(limit, waiting.size());
         for (GlobalTransaction each : waiting.subList(0, count)) {

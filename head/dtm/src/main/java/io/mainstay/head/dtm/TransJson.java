@@ -4,6 +4,7 @@ import io.mainstay.transactions.api.Branch;
 import io.mainstay.transactions.api.Draft;
 import io.mainstay.transactions.api.Leg;
 import io.mainstay.transactions.api.Mode;
+import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.Terms;
 
 import java.nio.charset.StandardCharsets;
@@ -16,9 +17,10 @@ import java.util.regex.Pattern;
 /// What a client sends about a transaction, in the form of dtm. Times are in seconds there.
 ///
 /// @param waits whether the client wants to be answered at the end
-record TransJson(Draft draft, boolean waits) {
+record TransJson(Draft draft, SubmitOptions options, boolean waits) {
 
     private static final long LONGEST_SECONDS = 365L * 86_400;
+    private static final int MAX_RETRY_LIMIT = 1_000_000;
 
     /// RFC 9110, 5.6.2.
     private static final Predicate<String> HEADER_NAME =
@@ -51,7 +53,10 @@ record TransJson(Draft draft, boolean waits) {
                         fields.text("custom_data"),
                         user,
                         mode.isRegistered() ? List.of() : branches(fields, custom, mode, protocol));
-        return new TransJson(draft, fields.flag("wait_result"));
+        SubmitOptions options =
+                new SubmitOptions(
+                        ms(fields, "request_timeout", 0) > 0, ms(fields, "retry_interval", 0) > 0);
+        return new TransJson(draft, options, fields.flag("wait_result"));
     }
 
     private static Terms terms(JsonFields fields, JsonFields custom, Mode mode, Terms usual)
@@ -66,9 +71,20 @@ record TransJson(Draft draft, boolean waits) {
                 retryMs,
                 Math.max(retryMs, base.longestRetryMs()),
                 base.giveUpMs(),
-                (int) fields.number("retry_limit", 1_000_000),
+                retryLimit(fields),
                 ms(custom, "delay", 0),
                 headers(fields));
+    }
+
+    /// `retry_count` is the number of retries that count as used already.
+    private static int retryLimit(JsonFields fields) throws BadTransException {
+        long limit = fields.number("retry_limit", MAX_RETRY_LIMIT);
+        long used = fields.number("retry_count", MAX_RETRY_LIMIT);
+        if (limit > 0 && used >= limit) {
+            throw new BadTransException(
+                    "retry_count is %d; it must be below retry_limit (%d)".formatted(used, limit));
+        }
+        return (int) Math.max(0, limit - used);
     }
 
     private static SortedMap<String, String> headers(JsonFields fields) throws BadTransException {

@@ -1,0 +1,36 @@
+package io.mainstay.transactions.api;
+
+/// The options that a submit sets explicitly, where [Terms] cannot tell them from a default.
+///
+/// dtm's clients send their options again with the submit, and an application may have changed them
+/// since the prepare. Headers and a delay count as set when they are not empty.
+public record SubmitOptions(boolean hasRequestTimeout, boolean hasRetryInterval) {
+
+    public static final SubmitOptions NONE = new SubmitOptions(false, false);
+
+    /// Returns whether a submit with these terms could change a prepared transaction.
+    public boolean setsAnyOf(Terms submitted) {
+        return hasRequestTimeout
+                || hasRetryInterval
+                || submitted.delayMs() > 0
+                || !submitted.headers().isEmpty();
+    }
+
+    /// Returns the terms of a prepared transaction after its submit. A delay of the prepare stays;
+    /// one that comes only with the submit counts from the submit.
+    ///
+    /// @param ageMs the time since the prepare
+    public Terms merge(Terms prepared, Terms submitted, long ageMs) {
+        boolean addsDelay = prepared.delayMs() == 0 && submitted.delayMs() > 0;
+        Terms retry = hasRetryInterval ? submitted : prepared;
+        return new Terms(
+                prepared.timeoutMs(),
+                hasRequestTimeout ? submitted.requestMs() : prepared.requestMs(),
+                retry.retryMs(),
+                retry.longestRetryMs(),
+                prepared.giveUpMs(),
+                prepared.retryLimit(),
+                addsDelay ? ageMs + submitted.delayMs() : prepared.delayMs(),
+                submitted.headers().isEmpty() ? prepared.headers() : submitted.headers());
+    }
+}
