@@ -1,8 +1,8 @@
 package io.mainstay.cli;
 
-import io.mainstay.common.backup.BackupHead;
-import io.mainstay.common.backup.Frame;
-import io.mainstay.common.backup.FrameReader;
+import io.mainstay.common.backup.BackupHeader;
+import io.mainstay.common.backup.BackupFrame;
+import io.mainstay.common.backup.BackupFrameReader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -104,25 +104,25 @@ public final class BackupCommand extends AdminCommand {
         }
     }
 
-    private static Path usualName(BackupHead head) {
+    private static Path usualName(BackupHeader head) {
         return Path.of(
                 "mainstay-%s-%s.backup"
                         .formatted(
                                 head.node().replaceAll("[^\\p{L}\\p{N}._-]", "_"),
-                                head.made().replaceAll("[^0-9TZ]", "")));
+                                head.createdAt().replaceAll("[^0-9TZ]", "")));
     }
 
-    private record Taken(BackupHead head, long bytes) {}
+    private record Taken(BackupHeader head, long bytes) {}
 
     /// Writes what comes, checks it meanwhile, and returns when it is on the disk.
     private Taken take(InputStream answer, Path to) throws IOException {
         try (FileChannel file = FileChannel.open(to, Set.of(StandardOpenOption.WRITE))) {
             OutputStream copy = Channels.newOutputStream(file);
             InputStream pieces = new BufferedInputStream(new Copying(answer, copy), PIECE_BYTES);
-            FrameReader frames = new FrameReader(pieces, "what the node sent");
-            BackupHead head = BackupHead.decode(frames.next());
+            BackupFrameReader frames = new BackupFrameReader(pieces, "what the node sent");
+            BackupHeader head = BackupHeader.decode(frames.next());
             long told = 0;
-            while (frames.next().type() != Frame.Type.END) {
+            while (frames.next().type() != BackupFrame.Type.END) {
                 if (frames.position() - told >= TELL_EACH_BYTES && shows()) {
                     told = frames.position();
                     err().printf("\r%,d MB", told / 1_000_000);
@@ -147,7 +147,7 @@ public final class BackupCommand extends AdminCommand {
         answer.put("file", named.toString());
         answer.put("bytes", taken.bytes);
         answer.put("node", taken.head.node());
-        answer.put("made", taken.head.made());
+        answer.put("made", taken.head.createdAt());
         answer.put("version", taken.head.version());
         done(
                 answer,
@@ -155,7 +155,7 @@ public final class BackupCommand extends AdminCommand {
                         .formatted(
                                 named,
                                 taken.head.node(),
-                                taken.head.made(),
+                                taken.head.createdAt(),
                                 (taken.bytes + 999) / 1000));
     }
 

@@ -10,31 +10,31 @@ public final class Check {
 
     private Check() {}
 
-    public static void that(boolean holds, String broken) {
-        if (!holds) {
-            throw new BrokenAssumption(broken);
+    public static void that(boolean condition, String message) {
+        if (!condition) {
+            throw new InvariantViolation(message);
         }
     }
 
-    public static void that(boolean holds, String format, Object... values) {
-        if (!holds) {
-            throw new BrokenAssumption(String.format(format, values));
+    public static void that(boolean condition, String format, Object... values) {
+        if (!condition) {
+            throw new InvariantViolation(String.format(format, values));
         }
     }
 
     /// The value, which is there unless the program is wrong.
     public static <T> T present(@Nullable T value, String format, Object... values) {
         if (value == null) {
-            throw new BrokenAssumption(String.format(format, values));
+            throw new InvariantViolation(String.format(format, values));
         }
         return value;
     }
 
     /// The program is wrong: something that cannot be has happened.
-    public static final class BrokenAssumption extends RuntimeException {
+    public static final class InvariantViolation extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        public BrokenAssumption(String message) {
+        public InvariantViolation(String message) {
             super(message);
         }
     }

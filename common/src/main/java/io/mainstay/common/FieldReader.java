@@ -30,16 +30,16 @@ public class FieldReader {
                 return value;
             }
         }
-        throw new Check.BrokenAssumption("a number is longer than ten bytes");
+        throw new Check.InvariantViolation("a number is longer than ten bytes");
     }
 
     /// How many things follow.
     ///
     /// @param atLeastBytesEach what the smallest of them takes
-    public int count(int atLeastBytesEach) {
+    public int count(int minBytesEach) {
         long count = number();
         Check.that(
-                count >= 0 && count <= buffer.remaining() / atLeastBytesEach,
+                count >= 0 && count <= buffer.remaining() / minBytesEach,
                 "a count of %d with %d bytes left",
                 count,
                 buffer.remaining());

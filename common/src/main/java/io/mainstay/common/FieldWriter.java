@@ -9,17 +9,17 @@ import java.nio.charset.StandardCharsets;
 /// bytes as length and bytes. A domain with fields of its own writes them in a subclass.
 public class FieldWriter {
 
-    private static final int NUMBER_BYTES = 10;
+    private static final int MAX_VARINT_BYTES = 10;
 
     private ByteBuffer buffer;
 
     /// @param expectedBytes what is right spares copies
     public FieldWriter(int expectedBytes) {
-        buffer = ByteBuffer.allocate(Math.max(NUMBER_BYTES, expectedBytes));
+        buffer = ByteBuffer.allocate(Math.max(MAX_VARINT_BYTES, expectedBytes));
     }
 
     public FieldWriter number(long value) {
-        room(NUMBER_BYTES);
+        ensureCapacity(MAX_VARINT_BYTES);
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
             buffer.put((byte) (rest | 0x80));
@@ -30,7 +30,7 @@ public class FieldWriter {
     }
 
     public FieldWriter flag(boolean value) {
-        room(1);
+        ensureCapacity(1);
         buffer.put((byte) (value ? 1 : 0));
         return this;
     }
@@ -54,14 +54,14 @@ public class FieldWriter {
     /// @param from index of the first byte
     public FieldWriter presentBytes(byte[] value, int from, int length) {
         number(length + 1L);
-        room(length);
+        ensureCapacity(length);
         buffer.put(value, from, length);
         return this;
     }
 
     /// Bytes that tell their own end.
     protected final FieldWriter raw(byte[] value) {
-        room(value.length);
+        ensureCapacity(value.length);
         buffer.put(value);
         return this;
     }
@@ -83,7 +83,7 @@ public class FieldWriter {
         return buffer.flip();
     }
 
-    private void room(int bytes) {
+    private void ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
             int capacity = Math.max(buffer.capacity() * 2, buffer.position() + bytes);
             buffer = ByteBuffer.allocate(capacity).put(buffer.flip());

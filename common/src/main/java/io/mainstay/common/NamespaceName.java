@@ -14,7 +14,7 @@ public final class NamespaceName {
 
     private NamespaceName() {}
 
-    public static boolean isGood(String name) {
+    public static boolean isValid(String name) {
         if (name.isEmpty() || name.length() > MAX_LENGTH || !isAlphanumeric(name.charAt(0))) {
             return false;
         }

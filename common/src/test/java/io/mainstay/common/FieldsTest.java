@@ -11,7 +11,7 @@ import java.util.Random;
 class FieldsTest {
 
     @Test
-    void whatIsWrittenIsRead() {
+    void fieldsRoundTrip() {
         FieldWriter out = new FieldWriter(1);
         out.number(0).number(-1).number(Long.MAX_VALUE).number(300).flag(true);
         out.text("größer").bytes(new byte[0]).bytesOrNull(null).bytesOrNull(new byte[] {7});
@@ -27,19 +27,19 @@ class FieldsTest {
     }
 
     @Test
-    void aLengthIsBelievedOnlyAsFarAsThereAreBytes() {
+    void lengthsAreValidatedAgainstTheRemainingBytes() {
         ByteBuffer tooLong = new FieldWriter(8).number(1L << 40).finish();
         assertThatThrownBy(() -> new FieldReader(tooLong.duplicate()).bytes())
-                .isInstanceOf(Check.BrokenAssumption.class);
+                .isInstanceOf(Check.InvariantViolation.class);
         assertThatThrownBy(() -> new FieldReader(tooLong.duplicate()).bytesOrNull())
-                .isInstanceOf(Check.BrokenAssumption.class);
+                .isInstanceOf(Check.InvariantViolation.class);
         Random random = new Random(1);
         for (int i = 0; i < 10_000; i++) {
             byte[] any = new byte[random.nextInt(12)];
             random.nextBytes(any);
             try {
                 new FieldReader(ByteBuffer.wrap(any)).text();
-            } catch (Check.BrokenAssumption expected) {
+            } catch (Check.InvariantViolation expected) {
                 assertThat(expected).hasMessageMatching(".*(bytes left|ends early|ten bytes)");
             }
         }

@@ -9,9 +9,9 @@ class NamespaceNameTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"default", "team-a", "A", "9", "a.b_c-D", "x..y"})
-    void simpleNamesAreTaken(String name) {
-        assertThat(NamespaceName.isGood(name)).isTrue();
-        assertThat(NamespaceName.isGood(name.repeat(64).substring(0, 64))).isTrue();
+    void simpleNamesAreValid(String name) {
+        assertThat(NamespaceName.isValid(name)).isTrue();
+        assertThat(NamespaceName.isValid(name.repeat(64).substring(0, 64))).isTrue();
     }
 
     @ParameterizedTest
@@ -19,8 +19,8 @@ class NamespaceNameTest {
             strings = {
                 "", " ", ".", "..", "-a", "_a", "a b", "a/b", "a\n", "ä", "a%2Fb", "a\u0000"
             })
-    void otherNamesAreNot(String name) {
-        assertThat(NamespaceName.isGood(name)).isFalse();
-        assertThat(NamespaceName.isGood("a".repeat(65) + name)).isFalse();
+    void otherNamesAreInvalid(String name) {
+        assertThat(NamespaceName.isValid(name)).isFalse();
+        assertThat(NamespaceName.isValid("a".repeat(65) + name)).isFalse();
     }
 }

@@ -13,36 +13,36 @@ public record OperatorFile(Path path) {
     /// Its content.
     ///
     /// @throws IOException if it is absent, cannot be read, or is larger than `mostBytes`
-    public byte[] read(int mostBytes) throws IOException {
+    public byte[] read(int maxBytes) throws IOException {
         try (InputStream in = Files.newInputStream(path)) {
-            byte[] bytes = in.readNBytes(mostBytes + 1);
-            if (bytes.length > mostBytes) {
-                throw new IOException(path + " has more than " + mostBytes + " bytes");
+            byte[] bytes = in.readNBytes(maxBytes + 1);
+            if (bytes.length > maxBytes) {
+                throw new IOException(path + " has more than " + maxBytes + " bytes");
             }
             return bytes;
         }
     }
 
-    public boolean isFolder() {
+    public boolean isDirectory() {
         return Files.isDirectory(path);
     }
 
     /// What is in a folder, in the order of names.
     ///
     /// @throws IOException if it is none, or cannot be read
-    public List<OperatorFile> inside() throws IOException {
-        try (Stream<Path> inside = Files.list(path)) {
-            return inside.sorted().map(OperatorFile::new).toList();
+    public List<OperatorFile> list() throws IOException {
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.sorted().map(OperatorFile::new).toList();
         }
     }
 
     /// Another one in the same folder.
-    public OperatorFile beside(String name) {
+    public OperatorFile sibling(String name) {
         return new OperatorFile(path.resolveSibling(name));
     }
 
     /// Changes when the file does; empty while it is absent.
-    public String stamp() {
+    public String changeStamp() {
         try {
             return Files.getLastModifiedTime(path) + "/" + Files.size(path);
         } catch (IOException absent) {

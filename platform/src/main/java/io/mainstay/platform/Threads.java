@@ -9,17 +9,17 @@ import java.util.function.BooleanSupplier;
 public interface Threads {
 
     /// Starts a platform thread. It is a daemon: the process ends by its shutdown order, not by waiting for threads.
-    Running start(String name, Runnable body);
+    Handle start(String name, Runnable body);
 
     /// Calls `work` every `period` on a thread of its own until closed. A late call is not made up for. An exception is
     /// logged under `name` and the next call still comes.
-    Running every(String name, Duration period, Runnable work);
+    Handle every(String name, Duration period, Runnable work);
 
     /// As the other one, but only every `idle` as long as the last call said that there is nothing to do. Whoever has something to do [hurries][Ticker#hurry] it.
     ///
     /// @param work returns whether it is to be called again after `period`
     default Ticker every(String name, Duration period, Duration idle, BooleanSupplier work) {
-        Running always =
+        Handle always =
                 every(
                         name,
                         period,
@@ -28,7 +28,7 @@ public interface Threads {
                         });
         return new Ticker() {
             @Override
-            public void hurry() {}
+            public void wakeUp() {}
 
             @Override
             public void close() {
@@ -38,10 +38,10 @@ public interface Threads {
     }
 
     /// A virtual thread for blocking administrative work.
-    Running startVirtual(String name, Runnable body);
+    Handle startVirtual(String name, Runnable body);
 
     /// A started thread or periodic work.
-    interface Running extends AutoCloseable {
+    interface Handle extends AutoCloseable {
         /// Waits up to ten seconds for its end. Periodic work is not called again; a thread must have been told by its owner, by a flag or a last piece of
         /// work.
         @Override
@@ -49,9 +49,9 @@ public interface Threads {
     }
 
     /// Periodic work that rests when there is none.
-    interface Ticker extends Running {
+    interface Ticker extends Handle {
 
         /// The next call comes within the short period. Cheap, any thread.
-        void hurry();
+        void wakeUp();
     }
 }

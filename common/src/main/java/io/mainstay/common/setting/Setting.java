@@ -17,7 +17,7 @@ import java.util.Optional;
 public record Setting(
         String key,
         Type type,
-        String fallback,
+        String defaultValue,
         String unit,
         long min,
         long max,
@@ -47,23 +47,23 @@ public record Setting(
 
     /// @param unit empty if it has none; `bytes` may be written with `KiB`, `MiB` and `GiB`
     public static Setting number(
-            String key, String fallback, String unit, long min, long max, String description) {
+            String key, String defaultValue, String unit, long min, long max, String description) {
         return new Setting(
-                key, Type.NUMBER, fallback, unit, min, max, List.of(), description, false);
+                key, Type.NUMBER, defaultValue, unit, min, max, List.of(), description, false);
     }
 
-    public static Setting of(Type type, String key, String fallback, String description) {
-        return new Setting(key, type, fallback, "", 0, 0, List.of(), description, false);
+    public static Setting of(Type type, String key, String defaultValue, String description) {
+        return new Setting(key, type, defaultValue, "", 0, 0, List.of(), description, false);
     }
 
     public static Setting choice(
-            String key, String fallback, List<String> allowed, String description) {
-        return new Setting(key, Type.CHOICE, fallback, "", 0, 0, allowed, description, false);
+            String key, String defaultValue, List<String> allowed, String description) {
+        return new Setting(key, Type.CHOICE, defaultValue, "", 0, 0, allowed, description, false);
     }
 
     /// The same with another sentence for the reference.
-    public Setting with(String other) {
-        return new Setting(key, type, fallback, unit, min, max, allowed, other, reloadable);
+    public Setting withDescription(String newDescription) {
+        return new Setting(key, type, defaultValue, unit, min, max, allowed, newDescription, reloadable);
     }
 
     /// `http.body-max-bytes` is `MAINSTAY_HTTP_BODY_MAX_BYTES`.
@@ -75,27 +75,27 @@ public record Setting(
     public String allowedText() {
         return switch (type) {
             case NUMBER ->
-                    grouped(min) + " to " + grouped(max) + (unit.isEmpty() ? "" : " " + unit);
+                    formatNumber(min) + " to " + formatNumber(max) + (unit.isEmpty() ? "" : " " + unit);
             case RATIO -> "0 to 1, as 0.01";
             case SWITCH -> "true or false";
             case CHOICE -> String.join(", ", allowed);
-            case TEXT -> "text of up to " + Values.MAX_TEXT + " characters";
+            case TEXT -> "text of up to " + SettingValueParser.MAX_TEXT + " characters";
             case PATH, CERTIFICATE -> "a path";
-            case LIST -> "texts joined by commas, up to " + Values.MAX_ENTRIES;
+            case LIST -> "texts joined by commas, up to " + SettingValueParser.MAX_ENTRIES;
         };
     }
 
     /// What is wrong with `text` as its value, a sentence that says what is allowed; empty if nothing.
-    public Optional<String> refusal(String text) {
-        return Values.refusal(this, text);
+    public Optional<String> validate(String text) {
+        return SettingValueParser.validate(this, text);
     }
 
     /// `text`, which is not refused, as the program reads it: words in lower case.
-    public String normal(String text) {
-        return Values.normal(this, text);
+    public String normalize(String text) {
+        return SettingValueParser.normalize(this, text);
     }
 
-    private static String grouped(long number) {
+    private static String formatNumber(long number) {
         return number < 10_000 ? Long.toString(number) : String.format(Locale.ROOT, "%,d", number);
     }
 }

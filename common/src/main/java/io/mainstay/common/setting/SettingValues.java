@@ -16,7 +16,7 @@ public interface SettingValues {
     Setting setting(String key);
 
     /// Whether somebody has set it, to its default or to something else.
-    default boolean isGiven(String key) {
+    default boolean isExplicitlySet(String key) {
         return true;
     }
 
@@ -24,10 +24,10 @@ public interface SettingValues {
     String text(String key);
 
     default long number(String key) {
-        return Values.number(setting(key), text(key));
+        return SettingValueParser.number(setting(key), text(key));
     }
 
-    default int smallNumber(String key) {
+    default int intValue(String key) {
         return Math.toIntExact(number(key));
     }
 
@@ -46,19 +46,19 @@ public interface SettingValues {
     }
 
     default List<String> list(String key) {
-        return Values.list(text(key));
+        return SettingValueParser.list(text(key));
     }
 
     /// Defaults but for those that are given: for a part that is started alone.
     ///
     /// @param given by their keys
-    static SettingValues of(Collection<Setting> settings, Map<String, String> given) {
+    static SettingValues of(Collection<Setting> settings, Map<String, String> overrides) {
         Map<String, Setting> byKey = new HashMap<>();
         settings.forEach(setting -> byKey.put(setting.key(), setting));
-        given.forEach(
+        overrides.forEach(
                 (key, text) -> {
                     Setting setting = Check.present(byKey.get(key), "no setting %s", key);
-                    setting.refusal(text).ifPresent(why -> Check.that(false, "%s", why));
+                    setting.validate(text).ifPresent(reason -> Check.that(false, "%s", reason));
                 });
         return new SettingValues() {
             @Override
@@ -68,7 +68,7 @@ public interface SettingValues {
 
             @Override
             public String text(String key) {
-                return setting(key).normal(given.getOrDefault(key, setting(key).fallback()));
+                return setting(key).normalize(overrides.getOrDefault(key, setting(key).defaultValue()));
             }
         };
     }

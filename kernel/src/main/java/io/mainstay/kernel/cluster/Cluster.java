@@ -65,7 +65,7 @@ public final class Cluster implements AutoCloseable {
     private @Nullable RaftGroups groups;
     private @Nullable MemberCommands commands;
     private @Nullable VoterKeeper voters;
-    private Threads.@Nullable Running keeper;
+    private Threads.@Nullable Handle keeper;
     private final CompletableFuture<String> removed = new CompletableFuture<>();
     private volatile SortedMap<String, String> clients = new TreeMap<>();
     private final AtomicBoolean lettingIn = new AtomicBoolean();
@@ -576,7 +576,7 @@ public final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        Threads.Running looks;
+        Threads.Handle looks;
         synchronized (this) {
             looks = keeper;
         }

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.domain;
 
-import io.mainstay.common.Meters;
+import io.mainstay.common.MetricRegistry;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MovedState;
 import io.mainstay.kernel.group.RaftGroups;
@@ -43,7 +43,7 @@ public interface Domain extends AutoCloseable {
     default void opened() {}
 
     /// Registers its figures. Called once, after [#start].
-    default void measure(Meters meters) {}
+    default void measure(MetricRegistry meters) {}
 
     /// Figures for people, by name, made anew for each call; empty: the overview has none of this domain.
     default Map<String, Object> overview() {

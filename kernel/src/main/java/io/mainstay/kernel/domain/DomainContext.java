@@ -1,6 +1,6 @@
 package io.mainstay.kernel.domain;
 
-import io.mainstay.common.Services;
+import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.group.RaftGroups;
@@ -17,6 +17,6 @@ import java.util.function.Supplier;
 public record DomainContext(
         SettingValues settings,
         Platform platform,
-        Services services,
+        NodeServices services,
         PlacementMachine placement,
         Supplier<RaftGroups> groups) {}

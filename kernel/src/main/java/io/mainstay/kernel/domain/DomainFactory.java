@@ -1,6 +1,6 @@
 package io.mainstay.kernel.domain;
 
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 
@@ -15,7 +15,7 @@ public interface DomainFactory {
     }
 
     /// What is wrong with values that are right each for itself. Reads no files.
-    default List<Objection> check(SettingValues values) {
+    default List<SettingViolation> check(SettingValues values) {
         return List.of();
     }
 

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.common.Check.BrokenAssumption;
+import io.mainstay.common.Check.InvariantViolation;
 import io.mainstay.platform.Clock;
 
 import org.apache.kafka.common.utils.Time;
@@ -54,11 +54,11 @@ final class EngineTime implements Time {
 
     @Override
     public void sleep(long ms) {
-        throw new BrokenAssumption("the engine may not sleep on the driver thread");
+        throw new InvariantViolation("the engine may not sleep on the driver thread");
     }
 
     @Override
     public void waitObject(Object object, Supplier<Boolean> condition, long deadlineMs) {
-        throw new BrokenAssumption("the engine may not wait on the driver thread");
+        throw new InvariantViolation("the engine may not wait on the driver thread");
     }
 }

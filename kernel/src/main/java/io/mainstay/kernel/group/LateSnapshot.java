@@ -28,7 +28,7 @@ final class LateSnapshot {
     private volatile boolean done;
     private long stateBytes;
     private @Nullable Throwable failure;
-    private Threads.@Nullable Running writer;
+    private Threads.@Nullable Handle writer;
 
     LateSnapshot(OffsetAndEpoch id, long timeMs, long entryBytes, long logBytes, long bodiesFrom) {
         this.id = id;
@@ -96,7 +96,7 @@ final class LateSnapshot {
     /// The same, and waits for it. Any thread.
     void end() {
         cancel();
-        Threads.Running running = writer;
+        Threads.Handle running = writer;
         if (running != null) {
             running.close();
         }

@@ -34,7 +34,7 @@ public interface StateMachine<C, R> {
     /// Decodes a command of [CommandBatcher#submitWithBody]: its body stays in the journal, and is
     /// read from [Bodies] by address and length. For groups of the kind [GroupKind#QUEUES].
     default C decodeWithBody(int version, ByteBuffer head, long bodyAddress, int bodyBytes) {
-        throw new Check.BrokenAssumption("machine " + id() + " takes no large bodies");
+        throw new Check.InvariantViolation("machine " + id() + " takes no large bodies");
     }
 
     /// Whether a command takes no longer than its bytes suggest, whatever the state is, and so does [#publish] after it. Then the thread that other nodes wait for may apply it.

@@ -100,17 +100,17 @@ class DirectoryUpgradeTest {
 
     private static final class NoThreads implements Threads {
         @Override
-        public Running start(String name, Runnable body) {
+        public Handle start(String name, Runnable body) {
             throw new UnsupportedOperationException(name);
         }
 
         @Override
-        public Running every(String name, Duration period, Runnable work) {
+        public Handle every(String name, Duration period, Runnable work) {
             throw new UnsupportedOperationException(name);
         }
 
         @Override
-        public Running startVirtual(String name, Runnable body) {
+        public Handle startVirtual(String name, Runnable body) {
             throw new UnsupportedOperationException(name);
         }
     }

@@ -51,7 +51,7 @@ class DiskFullTest {
 
     private void fill() {
         // A spare byte for whoever rounds; the journal looks every 50 ms, with a write.
-        disk.takenByOthers(disk.usableBytes() - 1_000);
+        disk.setUsedByOthers(disk.usableBytes() - 1_000);
         node.clock.advance(Duration.ofMillis(50));
         node.propose(1, 99);
         node.settle();
@@ -82,7 +82,7 @@ class DiskFullTest {
             assertThat(proposeFreeing(i)).isInstanceOf(Applied.class);
         }
         assertThat(node.machines.get(1).publishedCount).isEqualTo(shown + 30);
-        disk.takenByOthers(0);
+        disk.setUsedByOthers(0);
         assertThat(propose(1)).isInstanceOf(Applied.class);
         assertThat(node.role(1)).isEqualTo(Role.LEADER);
     }
@@ -90,7 +90,7 @@ class DiskFullTest {
     @Test
     void aSnapshotThatDoesNotFitIsMadeUpForLater() throws IOException {
         node.snapshotEvery(2_000);
-        disk.takenByOthers(disk.usableBytes());
+        disk.setUsedByOthers(disk.usableBytes());
         long before = node.groups.group(1).status().snapshotOffset();
         for (int i = 0; i < 30; i++) {
             assertThat(proposeFreeing(i)).isInstanceOf(Applied.class);
@@ -98,7 +98,7 @@ class DiskFullTest {
         assertThat(node.groups.group(1).status().snapshotOffset()).isEqualTo(before);
         assertThat(node.role(1)).isEqualTo(Role.LEADER);
         assertThat(node.groups.group(1).status().rebuilds()).isZero();
-        disk.takenByOthers(0);
+        disk.setUsedByOthers(0);
         node.pass(Duration.ofSeconds(31));
         assertThat(propose(1)).isInstanceOf(Applied.class);
         assertThat(node.groups.group(1).status().snapshotOffset()).isGreaterThan(before);
@@ -114,7 +114,7 @@ class DiskFullTest {
         node.pass(Duration.ofSeconds(5));
         assertThat(node.journal.failed()).isFalse();
         long count = node.machines.get(1).publishedCount;
-        disk.takenByOthers(0);
+        disk.setUsedByOthers(0);
         node.pass(Duration.ofSeconds(61));
         assertThat(node.role(1)).isEqualTo(Role.LEADER);
         assertThat(propose(1)).isInstanceOf(Applied.class);

@@ -192,7 +192,7 @@ class RelocationTest {
         }
         node.settle();
         // Nothing may be added, and a move of what is mostly needed would add.
-        disk.takenByOthers(disk.usableBytes() - 15 * SEGMENT_BYTES);
+        disk.setUsedByOthers(disk.usableBytes() - 15 * SEGMENT_BYTES);
         for (int i = 0; i < 2_000; i++) {
             Proposal freeing = new Proposal(Durability.QUORUM_FSYNC, outcome -> {});
             freeing.add(MachineId.QUEUES, 1, Shelf.take(next++));
@@ -203,7 +203,7 @@ class RelocationTest {
         assertThat(node.journal.failed()).isFalse();
         assertThat(node.role(GROUP)).isEqualTo(RaftGroup.Role.LEADER);
         check();
-        disk.takenByOthers(0);
+        disk.setUsedByOthers(0);
         node.pass(Duration.ofSeconds(61));
         passBy(700);
         check();

@@ -542,7 +542,7 @@ final class SimMember {
         }
 
         @Override
-        public Running start(String name, Runnable body) {
+        public Handle start(String name, Runnable body) {
             scheduler.in(
                     random.nextInt(30_000_000),
                     () -> {
@@ -555,12 +555,12 @@ final class SimMember {
         }
 
         @Override
-        public Running every(String name, Duration period, Runnable work) {
+        public Handle every(String name, Duration period, Runnable work) {
             throw new SimulationFailure("a thread " + name, null);
         }
 
         @Override
-        public Running startVirtual(String name, Runnable body) {
+        public Handle startVirtual(String name, Runnable body) {
             throw new SimulationFailure("a thread " + name, null);
         }
     }

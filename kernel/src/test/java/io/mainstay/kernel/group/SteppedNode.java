@@ -214,18 +214,18 @@ final class SteppedNode {
 
     private final class QueuedThreads implements Threads {
         @Override
-        public Running start(String name, Runnable body) {
+        public Handle start(String name, Runnable body) {
             started.add(body);
             return () -> {};
         }
 
         @Override
-        public Running every(String name, Duration period, Runnable work) {
+        public Handle every(String name, Duration period, Runnable work) {
             throw new UnsupportedOperationException(name);
         }
 
         @Override
-        public Running startVirtual(String name, Runnable body) {
+        public Handle startVirtual(String name, Runnable body) {
             throw new UnsupportedOperationException(name);
         }
     }

@@ -30,7 +30,7 @@ class DiskFaultTest {
         long end = append(journal, false);
         journal.flush();
         journal.sync();
-        disk.takenByOthers(disk.totalBytes());
+        disk.setUsedByOthers(disk.totalBytes());
         clock.advance(Duration.ofMillis(50));
         append(journal, false);
         journal.flush();
@@ -46,7 +46,7 @@ class DiskFaultTest {
                 .isInstanceOf(JournalFullException.class);
         assertThat(journal.failed()).isFalse();
 
-        disk.takenByOthers(0);
+        disk.setUsedByOthers(0);
         append(journal, false);
         journal.close();
         JournalFixture.open(WATERMARK, disk, clock, new SplittableRandom(1), replayed).close();

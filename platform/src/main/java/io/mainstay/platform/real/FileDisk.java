@@ -47,7 +47,7 @@ public final class FileDisk implements Disk {
     @Override
     public File open(String name, boolean create) throws IOException {
         Path path = path(name);
-        keepFromOthers(path);
+        restrictToOwner(path);
         if (!create) {
             return new ChannelFile(
                     path,
@@ -56,7 +56,7 @@ public final class FileDisk implements Disk {
         Path directory = path.getParent();
         if (directory != null && !Files.isDirectory(directory)) {
             Files.createDirectories(directory);
-            syncChain(directory);
+            syncWithParents(directory);
         }
         return new ChannelFile(
                 path,
@@ -70,17 +70,17 @@ public final class FileDisk implements Disk {
     }
 
     /// Files hold keys and what users keep secret, and the directory may have been made by somebody else.
-    private static void keepFromOthers(Path path) throws IOException {
+    private static void restrictToOwner(Path path) throws IOException {
         if (Files.exists(path) && !Files.getPosixFilePermissions(path).equals(OWNER_ONLY)) {
             try {
                 Files.setPosixFilePermissions(path, OWNER_ONLY);
-            } catch (FileSystemException notOurs) {
-                LOG.debug("{} stays readable for others", path, notOurs);
+            } catch (FileSystemException notOwner) {
+                LOG.debug("{} stays readable for others", path, notOwner);
             }
         }
     }
 
-    private void syncChain(Path directory) throws IOException {
+    private void syncWithParents(Path directory) throws IOException {
         for (Path at = directory; at != null && at.startsWith(root); at = at.getParent()) {
             sync(at);
         }
@@ -125,7 +125,7 @@ public final class FileDisk implements Disk {
 
     private static void sync(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            undisturbed(
+            uninterruptibly(
                     () -> {
                         channel.force(true);
                         return channel;
@@ -150,7 +150,7 @@ public final class FileDisk implements Disk {
         FileChannel channel =
                 FileChannel.open(path(name), StandardOpenOption.WRITE, StandardOpenOption.CREATE);
         try {
-            FileLock lock = undisturbed(channel::tryLock);
+            FileLock lock = uninterruptibly(channel::tryLock);
             if (lock != null) {
                 return channel;
             }
@@ -167,12 +167,12 @@ public final class FileDisk implements Disk {
         return path(name).toString();
     }
 
-    private interface Call<T> {
+    private interface IoOperation<T> {
         T run() throws IOException;
     }
 
     /// Keeps an interrupt that is pending from closing the channel, and hands it on afterwards.
-    private static <T> T undisturbed(Call<T> call) throws IOException {
+    private static <T> T uninterruptibly(IoOperation<T> call) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
             return call.run();
@@ -184,16 +184,16 @@ public final class FileDisk implements Disk {
     }
 
     /// @param path when it was opened
-    private record ChannelFile(Path path, FileChannel channel, FilePages pages) implements File {
+    private record ChannelFile(Path path, FileChannel channel, PageCacheProbe pages) implements File {
 
         ChannelFile(Path path, FileChannel channel) {
-            this(path, channel, new FilePages(channel));
+            this(path, channel, new PageCacheProbe(channel));
         }
 
         @Override
         public boolean isInMemory(long position, int bytes) {
             try {
-                return undisturbed(() -> pages.has(position, bytes));
+                return uninterruptibly(() -> pages.isCached(position, bytes));
             } catch (IOException unknown) {
                 return false;
             }
@@ -201,7 +201,7 @@ public final class FileDisk implements Disk {
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
-            undisturbed(
+            uninterruptibly(
                     () -> {
                         long at = position;
                         while (source.hasRemaining()) {
@@ -213,7 +213,7 @@ public final class FileDisk implements Disk {
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            return undisturbed(
+            return uninterruptibly(
                     () -> {
                         int total = 0;
                         while (target.hasRemaining()) {
@@ -229,27 +229,27 @@ public final class FileDisk implements Disk {
 
         @Override
         public long size() throws IOException {
-            return undisturbed(channel::size);
+            return uninterruptibly(channel::size);
         }
 
         @Override
         public void truncate(long size) throws IOException {
-            undisturbed(() -> channel.truncate(size));
+            uninterruptibly(() -> channel.truncate(size));
         }
 
         @Override
         public boolean reserve(long bytes) throws IOException {
-            boolean taken = FileSpace.take(path, bytes);
-            if (!taken) {
+            boolean allocated = FileAllocator.allocate(path, bytes);
+            if (!allocated) {
                 // A disk that has no room for all may have given some.
                 truncate(0);
             }
-            return taken;
+            return allocated;
         }
 
         @Override
         public void sync() throws IOException {
-            undisturbed(
+            uninterruptibly(
                     () -> {
                         channel.force(false);
                         return channel;

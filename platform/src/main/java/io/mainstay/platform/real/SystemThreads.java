@@ -13,16 +13,16 @@ import java.util.function.BooleanSupplier;
 public final class SystemThreads implements Threads {
 
     private static final Logger LOG = LoggerFactory.getLogger(SystemThreads.class);
-    private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
-    public Running start(String name, Runnable body) {
-        return new Started(platformThread(name, guarded(name, body)), () -> {});
+    public Handle start(String name, Runnable body) {
+        return new ThreadHandle(platformThread(name, logFailures(name, body)), () -> {});
     }
 
     @Override
-    public Running startVirtual(String name, Runnable body) {
-        return new Started(Thread.ofVirtual().name(name).start(guarded(name, body)), () -> {});
+    public Handle startVirtual(String name, Runnable body) {
+        return new ThreadHandle(Thread.ofVirtual().name(name).start(logFailures(name, body)), () -> {});
     }
 
     private static Thread platformThread(String name, Runnable body) {
@@ -30,7 +30,7 @@ public final class SystemThreads implements Threads {
     }
 
     @Override
-    public Running every(String name, Duration period, Runnable work) {
+    public Handle every(String name, Duration period, Runnable work) {
         return every(
                 name,
                 period,
@@ -43,14 +43,14 @@ public final class SystemThreads implements Threads {
 
     @Override
     public Ticker every(String name, Duration period, Duration idle, BooleanSupplier work) {
-        Periodic periodic = new Periodic(name, period, idle, work);
-        return new Ticking(new Started(platformThread(name, periodic), periodic::end), periodic);
+        PeriodicTask periodic = new PeriodicTask(name, period, idle, work);
+        return new TickerHandle(new ThreadHandle(platformThread(name, periodic), periodic::stop), periodic);
     }
 
-    private record Ticking(Started started, Periodic periodic) implements Ticker {
+    private record TickerHandle(ThreadHandle started, PeriodicTask periodic) implements Ticker {
         @Override
-        public void hurry() {
-            periodic.hurry(started.thread);
+        public void wakeUp() {
+            periodic.wakeUp(started.thread);
         }
 
         @Override
@@ -59,15 +59,15 @@ public final class SystemThreads implements Threads {
         }
     }
 
-    private static final class Periodic implements Runnable {
+    private static final class PeriodicTask implements Runnable {
         private final String name;
         private final long period;
         private final long idle;
         private final BooleanSupplier work;
         private volatile boolean busy = true;
-        private volatile boolean ending;
+        private volatile boolean stopping;
 
-        Periodic(String name, Duration period, Duration idle, BooleanSupplier work) {
+        PeriodicTask(String name, Duration period, Duration idle, BooleanSupplier work) {
             this.name = name;
             this.period = period.toNanos();
             this.idle = idle.toNanos();
@@ -77,9 +77,9 @@ public final class SystemThreads implements Threads {
         @Override
         public void run() {
             long last = System.nanoTime();
-            while (!ending) {
-                long pause = busy ? period : idle;
-                long wait = last + pause - System.nanoTime();
+            while (!stopping) {
+                long interval = busy ? period : idle;
+                long wait = last + interval - System.nanoTime();
                 if (wait > 0) {
                     LockSupport.parkNanos(wait);
                     continue;
@@ -90,7 +90,7 @@ public final class SystemThreads implements Threads {
                     busy = true;
                 }
                 // A late call is not made up for.
-                last = Math.max(last + pause, System.nanoTime() - period);
+                last = Math.max(last + interval, System.nanoTime() - period);
             }
         }
 
@@ -103,19 +103,19 @@ public final class SystemThreads implements Threads {
             }
         }
 
-        void hurry(Thread thread) {
+        void wakeUp(Thread thread) {
             if (!busy) {
                 busy = true;
                 LockSupport.unpark(thread);
             }
         }
 
-        void end() {
-            ending = true;
+        void stop() {
+            stopping = true;
         }
     }
 
-    private static Runnable guarded(String name, Runnable body) {
+    private static Runnable logFailures(String name, Runnable body) {
         return () -> {
             try {
                 body.run();
@@ -126,14 +126,14 @@ public final class SystemThreads implements Threads {
     }
 
     /// @param end tells the thread's body to end
-    private record Started(Thread thread, Runnable end) implements Running {
+    private record ThreadHandle(Thread thread, Runnable stopSignal) implements Handle {
         @Override
         public void close() {
-            end.run();
+            stopSignal.run();
             LockSupport.unpark(thread);
             try {
-                if (thread != Thread.currentThread() && !thread.join(END_TIMEOUT)) {
-                    LOG.warn("thread {} did not end within {}", thread.getName(), END_TIMEOUT);
+                if (thread != Thread.currentThread() && !thread.join(STOP_TIMEOUT)) {
+                    LOG.warn("thread {} did not end within {}", thread.getName(), STOP_TIMEOUT);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

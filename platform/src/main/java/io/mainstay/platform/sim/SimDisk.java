@@ -27,13 +27,13 @@ public final class SimDisk implements Disk {
 
     private static final long MAX_FILE_BYTES = 1L << 30;
 
-    private final TreeMap<String, SimNode> seen = new TreeMap<>();
-    private final TreeMap<String, SimNode> durable = new TreeMap<>();
-    private final List<NameChange> unsynced = new ArrayList<>();
+    private final TreeMap<String, SimInode> visible = new TreeMap<>();
+    private final TreeMap<String, SimInode> durable = new TreeMap<>();
+    private final List<DirectoryChange> unsynced = new ArrayList<>();
     private final Set<String> locks = new HashSet<>();
     private final long totalBytes;
-    private long takenByOthers;
-    private int life;
+    private long usedByOthers;
+    private int incarnation;
     private boolean failNextSync;
     private boolean failNextWrite;
     private long syncs;
@@ -45,27 +45,27 @@ public final class SimDisk implements Disk {
 
     /// The current fails. What was not synced survives by chance.
     public synchronized void powerCut(RandomGenerator random) {
-        double kept = random.nextDouble();
-        for (NameChange change : unsynced) {
-            if (random.nextDouble() < kept) {
+        double survivalRate = random.nextDouble();
+        for (DirectoryChange change : unsynced) {
+            if (random.nextDouble() < survivalRate) {
                 change.apply(durable);
             }
         }
-        Set<SimNode> nodes = new HashSet<>();
-        for (SimNode node : durable.values()) {
+        Set<SimInode> nodes = new HashSet<>();
+        for (SimInode node : durable.values()) {
             if (nodes.add(node)) {
                 node.powerCut(random);
             }
         }
-        seen.clear();
-        seen.putAll(durable);
+        visible.clear();
+        visible.putAll(durable);
         unsynced.clear();
         killProcess();
     }
 
     /// The process ends without a word; what it wrote is seen by the next one.
     public synchronized void killProcess() {
-        life++;
+        incarnation++;
         locks.clear();
         failNextSync = false;
         failNextWrite = false;
@@ -82,8 +82,8 @@ public final class SimDisk implements Disk {
     }
 
     /// Somebody else's files take `bytes` of the disk.
-    public synchronized void takenByOthers(long bytes) {
-        takenByOthers = bytes;
+    public synchronized void setUsedByOthers(long bytes) {
+        usedByOthers = bytes;
     }
 
     /// Successful syncs of files so far.
@@ -98,7 +98,7 @@ public final class SimDisk implements Disk {
 
     /// Replaces the bytes of a file, durable at once: how a test damages it. Makes the file if need be.
     public synchronized void replace(String name, byte[] bytes) {
-        SimNode node = seen.computeIfAbsent(name, missing -> new SimNode());
+        SimInode node = visible.computeIfAbsent(name, missing -> new SimInode());
         durable.put(name, node);
         node.replace(bytes);
     }
@@ -106,33 +106,33 @@ public final class SimDisk implements Disk {
     /// A disk of its own with the same files, all durable.
     public synchronized SimDisk copy() {
         SimDisk copy = new SimDisk(totalBytes);
-        seen.forEach((name, node) -> copy.seen.put(name, node.copy()));
-        copy.durable.putAll(copy.seen);
+        visible.forEach((name, node) -> copy.visible.put(name, node.copy()));
+        copy.durable.putAll(copy.visible);
         return copy;
     }
 
     @Override
     public synchronized File open(String name, boolean create) throws IOException {
-        SimNode node = seen.get(name);
+        SimInode node = visible.get(name);
         if (node == null) {
             if (!create) {
                 throw new FileNotFoundException(describe(name));
             }
-            node = new SimNode();
-            change(new NameChange(node, null, name));
+            node = new SimInode();
+            change(new DirectoryChange(node, null, name));
         }
-        return new OpenFile(name, node, life);
+        return new OpenFile(name, node, incarnation);
     }
 
     @Override
     public synchronized boolean exists(String name) {
-        return seen.containsKey(name);
+        return visible.containsKey(name);
     }
 
     @Override
     public synchronized List<String> list(String directory) {
         List<String> names = new ArrayList<>();
-        for (String name : seen.keySet()) {
+        for (String name : visible.keySet()) {
             if (directoryOf(name).equals(directory)) {
                 names.add(name.substring(name.lastIndexOf('/') + 1));
             }
@@ -142,19 +142,19 @@ public final class SimDisk implements Disk {
 
     @Override
     public synchronized void delete(String name) {
-        SimNode node = seen.get(name);
+        SimInode node = visible.get(name);
         if (node != null) {
-            change(new NameChange(node, name, null));
+            change(new DirectoryChange(node, name, null));
         }
     }
 
     @Override
     public synchronized void rename(String from, String to) throws IOException {
-        change(new NameChange(node(from), from, to));
+        change(new DirectoryChange(node(from), from, to));
     }
 
-    private void change(NameChange change) {
-        change.apply(seen);
+    private void change(DirectoryChange change) {
+        change.apply(visible);
         unsynced.add(change);
     }
 
@@ -172,8 +172,8 @@ public final class SimDisk implements Disk {
 
     @Override
     public synchronized long usableBytes() {
-        long used = takenByOthers;
-        for (SimNode node : seen.values()) {
+        long used = usedByOthers;
+        for (SimInode node : visible.values()) {
             used += node.size();
         }
         return Math.max(0, totalBytes - used);
@@ -186,7 +186,7 @@ public final class SimDisk implements Disk {
 
     @Override
     public synchronized @Nullable Closeable tryLock(String name) {
-        int owner = life;
+        int owner = incarnation;
         if (!locks.add(name)) {
             return null;
         }
@@ -194,7 +194,7 @@ public final class SimDisk implements Disk {
     }
 
     private synchronized void unlock(String name, int owner) {
-        if (owner == life) {
+        if (owner == incarnation) {
             locks.remove(name);
         }
     }
@@ -204,8 +204,8 @@ public final class SimDisk implements Disk {
         return "sim:" + name;
     }
 
-    private SimNode node(String name) throws FileNotFoundException {
-        SimNode node = seen.get(name);
+    private SimInode node(String name) throws FileNotFoundException {
+        SimInode node = visible.get(name);
         if (node == null) {
             throw new FileNotFoundException(describe(name));
         }
@@ -218,9 +218,9 @@ public final class SimDisk implements Disk {
     }
 
     /// A making (`from` is `null`), a deletion (`to` is `null`) or a renaming.
-    private record NameChange(SimNode node, @Nullable String from, @Nullable String to) {
+    private record DirectoryChange(SimInode node, @Nullable String from, @Nullable String to) {
 
-        void apply(TreeMap<String, SimNode> names) {
+        void apply(TreeMap<String, SimInode> names) {
             if (from != null && !names.remove(from, node)) {
                 // An earlier change of this name did not survive: neither does this one, but the
                 // file is not lost.
@@ -239,18 +239,18 @@ public final class SimDisk implements Disk {
 
     private final class OpenFile implements File {
         private final String name;
-        private final SimNode node;
+        private final SimInode node;
         private final int openedIn;
         private boolean closed;
 
-        OpenFile(String name, SimNode node, int openedIn) {
+        OpenFile(String name, SimInode node, int openedIn) {
             this.name = name;
             this.node = node;
             this.openedIn = openedIn;
         }
 
-        private void refuseIfGone() throws IOException {
-            if (closed || openedIn != life) {
+        private void checkOpen() throws IOException {
+            if (closed || openedIn != incarnation) {
                 throw new IOException(describe(name) + " is closed");
             }
         }
@@ -258,7 +258,7 @@ public final class SimDisk implements Disk {
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
             synchronized (SimDisk.this) {
-                refuseIfGone();
+                checkOpen();
                 if (failNextWrite) {
                     failNextWrite = false;
                     throw new IOException("Input/output error");
@@ -276,7 +276,7 @@ public final class SimDisk implements Disk {
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
             synchronized (SimDisk.this) {
-                refuseIfGone();
+                checkOpen();
                 if (position >= node.size()) {
                     return 0;
                 }
@@ -290,7 +290,7 @@ public final class SimDisk implements Disk {
         @Override
         public long size() throws IOException {
             synchronized (SimDisk.this) {
-                refuseIfGone();
+                checkOpen();
                 return node.size();
             }
         }
@@ -298,7 +298,7 @@ public final class SimDisk implements Disk {
         @Override
         public void truncate(long size) throws IOException {
             synchronized (SimDisk.this) {
-                refuseIfGone();
+                checkOpen();
                 node.truncate((int) Math.min(size, node.size()));
             }
         }
@@ -306,7 +306,7 @@ public final class SimDisk implements Disk {
         @Override
         public boolean reserve(long bytes) throws IOException {
             synchronized (SimDisk.this) {
-                refuseIfGone();
+                checkOpen();
                 boolean fits = bytes <= Math.min(MAX_FILE_BYTES, usableBytes());
                 if (fits) {
                     node.write(new byte[(int) bytes], 0);
@@ -318,7 +318,7 @@ public final class SimDisk implements Disk {
         @Override
         public void sync() throws IOException {
             synchronized (SimDisk.this) {
-                refuseIfGone();
+                checkOpen();
                 if (failNextSync) {
                     failNextSync = false;
                     node.failSync();

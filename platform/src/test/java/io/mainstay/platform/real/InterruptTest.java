@@ -24,21 +24,21 @@ class InterruptTest {
     private final SystemThreads threads = new SystemThreads();
 
     @Test
-    void periodicWorkThatIsEndedLeavesItsFilesOpen() throws Exception {
-        endWhileItWorks((name, body) -> threads.every(name, Duration.ofMillis(1), body));
+    void stoppingAPeriodicTaskLeavesItsFilesOpen() throws Exception {
+        stopWhileRunning((name, body) -> threads.every(name, Duration.ofMillis(1), body));
     }
 
     @Test
-    void aThreadThatIsWaitedForLeavesItsFilesOpen() throws Exception {
-        endWhileItWorks(threads::start);
+    void joiningAThreadLeavesItsFilesOpen() throws Exception {
+        stopWhileRunning(threads::start);
     }
 
-    private void endWhileItWorks(BiFunction<String, Runnable, Threads.Running> start)
+    private void stopWhileRunning(BiFunction<String, Runnable, Threads.Handle> start)
             throws Exception {
         Thread test = Thread.currentThread();
         CountDownLatch began = new CountDownLatch(1);
         try (Disk.File file = new FileDisk(directory).open("d/a", true)) {
-            Threads.Running running =
+            Threads.Handle running =
                     start.apply(
                             "reads",
                             () -> {

@@ -18,11 +18,11 @@ class ReservedFileTest {
     @TempDir Path directory;
 
     @Test
-    void aFileTakesItsSpaceAndIsReadAsZeros() throws IOException {
+    void reservedFileHasItsSizeAndReadsAsZeros() throws IOException {
         try (Disk.File file = new FileDisk(directory).open("a file", true)) {
             // Some file systems cannot.
-            boolean taken = file.reserve(BYTES);
-            assertThat(file.size()).isEqualTo(taken ? BYTES : 0);
+            boolean allocated = file.reserve(BYTES);
+            assertThat(file.size()).isEqualTo(allocated ? BYTES : 0);
             file.write(ByteBuffer.wrap(new byte[] {7}), BYTES - 1);
             file.sync();
             ByteBuffer all = ByteBuffer.allocate(BYTES);
@@ -34,7 +34,7 @@ class ReservedFileTest {
     }
 
     @Test
-    void aFileThatIsTooLargeStaysAsItIs() throws IOException {
+    void failedReservationLeavesTheFileUnchanged() throws IOException {
         try (Disk.File file = new FileDisk(directory).open("a file", true)) {
             // No file can be that long, so it is refused at once. To ask for more than there is
             // would take what others need, if only for a moment.

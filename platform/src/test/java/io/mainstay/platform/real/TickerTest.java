@@ -21,7 +21,7 @@ class TickerTest {
     }
 
     @Test
-    void whoHasSomethingToDoHurriesWorkThatRests() throws Exception {
+    void wakeUpTriggersAnIdleTask() throws Exception {
         try (Ticker ticker =
                 new SystemThreads()
                         .every(
@@ -38,9 +38,9 @@ class TickerTest {
             }
             busy.set(false);
             for (int i = 0; i < 100; i++) {
-                ticker.hurry();
+                ticker.wakeUp();
                 calls.drainPermits();
-                ticker.hurry();
+                ticker.wakeUp();
                 awaitCall();
             }
         }

@@ -48,9 +48,9 @@ class SimDiskTest {
             byte[] content = disk.content("d/a");
             int changed = 0;
             for (int sector = 0; sector < 8; sector++) {
-                byte first = content[sector * SimNode.SECTOR_BYTES];
-                for (int i = 0; i < SimNode.SECTOR_BYTES; i++) {
-                    assertThat(content[sector * SimNode.SECTOR_BYTES + i]).isEqualTo(first);
+                byte first = content[sector * SimInode.SECTOR_BYTES];
+                for (int i = 0; i < SimInode.SECTOR_BYTES; i++) {
+                    assertThat(content[sector * SimInode.SECTOR_BYTES + i]).isEqualTo(first);
                 }
                 changed += first == 2 ? 1 : 0;
             }
@@ -85,7 +85,7 @@ class SimDiskTest {
     @Test
     void aFullDiskAndAFailedSyncAreErrors() throws IOException {
         Disk.File file = disk.open("d/a", true);
-        disk.takenByOthers(disk.totalBytes() - 100);
+        disk.setUsedByOthers(disk.totalBytes() - 100);
         assertThatThrownBy(() -> file.write(filled(101, 1), 0)).hasMessageContaining("space");
         file.write(filled(100, 1), 0);
         disk.failNextSync();
@@ -95,7 +95,7 @@ class SimDiskTest {
     }
 
     @Test
-    void whatAFailedSyncDidNotWriteIsSeenUntilThePowerGoes() throws IOException {
+    void dataOfAFailedSyncIsVisibleUntilAPowerCut() throws IOException {
         Disk.File file = synced("d/a", 2_000, 1);
         file.write(filled(1_000, 2), 500);
         disk.failNextSync();

@@ -1,8 +1,8 @@
 package io.mainstay.server.backup;
 
-import io.mainstay.common.backup.BackupHead;
-import io.mainstay.common.backup.Frame;
-import io.mainstay.common.backup.FrameWriter;
+import io.mainstay.common.backup.BackupHeader;
+import io.mainstay.common.backup.BackupFrame;
+import io.mainstay.common.backup.BackupFrameWriter;
 import io.mainstay.head.base.NodeBackup;
 import io.mainstay.kernel.group.BrokenState;
 import io.mainstay.kernel.group.GroupKind;
@@ -95,20 +95,20 @@ public final class BackupMaker implements NodeBackup {
             }
         }
         try (Closeable kept = groups.keepFiles()) {
-            FrameWriter frames = new FrameWriter(to);
-            frames.write(Frame.Type.HEAD, head().encode());
+            BackupFrameWriter frames = new BackupFrameWriter(to);
+            frames.write(BackupFrame.Type.HEAD, head().encode());
             try {
                 content(frames);
             } catch (IOException e) {
                 frames.write(
-                        Frame.Type.FAILED,
+                        BackupFrame.Type.FAILED,
                         StandardCharsets.UTF_8.encode(String.valueOf(e.getMessage())));
                 throw e;
             }
         }
     }
 
-    private void content(FrameWriter frames) throws IOException {
+    private void content(BackupFrameWriter frames) throws IOException {
         NodeFiles files = new NodeFiles(directory);
         long end;
         do {
@@ -121,13 +121,13 @@ public final class BackupMaker implements NodeBackup {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        frames.write(Frame.Type.END);
+        frames.write(BackupFrame.Type.END);
         LOG.info("a backup was made of the journal up to position {}", end);
     }
 
-    private BackupHead head() {
+    private BackupHeader head() {
         var now = journal.stats();
-        return new BackupHead(
+        return new BackupHeader(
                 Instant.ofEpochMilli(platform.clock().wallMs())
                         .truncatedTo(ChronoUnit.SECONDS)
                         .toString(),
@@ -141,9 +141,9 @@ public final class BackupMaker implements NodeBackup {
 
     private final class Records implements Journal.Replay {
 
-        private final FrameWriter frames;
+        private final BackupFrameWriter frames;
 
-        Records(FrameWriter frames) {
+        Records(BackupFrameWriter frames) {
             this.frames = frames;
         }
 
@@ -162,7 +162,7 @@ public final class BackupMaker implements NodeBackup {
                             "the disk of the node became full while the backup was made, which keeps old files of the journal: free space (disk.watermark-bytes), and make it again");
                 }
                 frames.write(
-                        Frame.Type.RECORD,
+                        BackupFrame.Type.RECORD,
                         RecordHead.encode(type, group, baseOffset, lastOffset, epoch),
                         payload);
             } catch (IOException e) {

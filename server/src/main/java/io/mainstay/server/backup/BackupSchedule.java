@@ -64,7 +64,7 @@ public final class BackupSchedule implements AutoCloseable {
                                     new Plan(
                                             folder.toAbsolutePath(),
                                             hours,
-                                            settings.smallNumber("backup.keep"),
+                                            settings.intValue("backup.keep"),
                                             ZoneId.systemDefault()));
         }
     }
@@ -82,7 +82,7 @@ public final class BackupSchedule implements AutoCloseable {
     private final String prefix;
     private volatile String failure = "";
     private Instant nextTry = Instant.MIN;
-    private Threads.Running looks = () -> {};
+    private Threads.Handle looks = () -> {};
 
     /// @param node its name, which begins the names of the files
     BackupSchedule(Plan plan, String node, Source source, Clock clock) {

@@ -1,7 +1,7 @@
 package io.mainstay.server.backup;
 
-import io.mainstay.common.backup.Frame;
-import io.mainstay.common.backup.FrameWriter;
+import io.mainstay.common.backup.BackupFrame;
+import io.mainstay.common.backup.BackupFrameWriter;
 import io.mainstay.server.config.DataDirectory;
 
 import java.io.IOException;
@@ -72,7 +72,7 @@ final class NodeFiles {
     }
 
     /// Copies what was not there before. What goes away meanwhile is not needed any more: something new has taken its place.
-    void copyNew(FrameWriter to) throws IOException {
+    void copyNew(BackupFrameWriter to) throws IOException {
         for (String name : names()) {
             if (copied.add(name)) {
                 copy(name, to);
@@ -80,7 +80,7 @@ final class NodeFiles {
         }
     }
 
-    private void copy(String name, FrameWriter to) throws IOException {
+    private void copy(String name, BackupFrameWriter to) throws IOException {
         byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
         ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
         try (FileChannel file = FileChannel.open(directory.resolve(name))) {
@@ -95,7 +95,7 @@ final class NodeFiles {
                                 .put(encoded)
                                 .putLong(position)
                                 .flip();
-                to.write(Frame.Type.FILE, head, piece);
+                to.write(BackupFrame.Type.FILE, head, piece);
                 position += piece.limit();
             } while (piece.limit() == PIECE_BYTES);
         } catch (NoSuchFileException gone) {

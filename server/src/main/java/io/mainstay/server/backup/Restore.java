@@ -1,9 +1,9 @@
 package io.mainstay.server.backup;
 
 import io.mainstay.common.Check;
-import io.mainstay.common.backup.BackupHead;
-import io.mainstay.common.backup.Frame;
-import io.mainstay.common.backup.FrameReader;
+import io.mainstay.common.backup.BackupHeader;
+import io.mainstay.common.backup.BackupFrame;
+import io.mainstay.common.backup.BackupFrameReader;
 import io.mainstay.kernel.group.FoundingAnew;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
@@ -55,8 +55,8 @@ public final class Restore {
 
     private final Platform platform;
     private final Disk disk;
-    private final FrameReader frames;
-    private final BackupHead head;
+    private final BackupFrameReader frames;
+    private final BackupHeader head;
     private final Set<String> directories = new TreeSet<>(Set.of(""));
     private @Nullable SegmentedJournal journal;
     private Disk.@Nullable File file;
@@ -64,7 +64,7 @@ public final class Restore {
     private byte[] identity = new byte[0];
     private long unsynced;
 
-    private Restore(Platform platform, FrameReader frames, BackupHead head) {
+    private Restore(Platform platform, BackupFrameReader frames, BackupHeader head) {
         this.platform = platform;
         this.disk = platform.disk();
         this.frames = frames;
@@ -75,12 +75,12 @@ public final class Restore {
     ///
     /// @param name of the backup, for messages
     /// @throws IOException with a sentence for people if it could not be restored
-    public static BackupHead check(InputStream backup, String name) throws IOException {
-        FrameReader frames = new FrameReader(backup, name);
-        BackupHead head = head(frames, name);
-        Frame frame = frames.next();
-        while (frame.type() != Frame.Type.END) {
-            if (frame.type() == Frame.Type.RECORD) {
+    public static BackupHeader check(InputStream backup, String name) throws IOException {
+        BackupFrameReader frames = new BackupFrameReader(backup, name);
+        BackupHeader head = head(frames, name);
+        BackupFrame frame = frames.next();
+        while (frame.type() != BackupFrame.Type.END) {
+            if (frame.type() == BackupFrame.Type.RECORD) {
                 RecordHead.decode(frame.payload());
             }
             frame = frames.next();
@@ -88,22 +88,22 @@ public final class Restore {
         return head;
     }
 
-    private static BackupHead head(FrameReader frames, String name) throws IOException {
-        Frame first = frames.next();
-        if (first.type() != Frame.Type.HEAD) {
+    private static BackupHeader head(BackupFrameReader frames, String name) throws IOException {
+        BackupFrame first = frames.next();
+        if (first.type() != BackupFrame.Type.HEAD) {
             throw new IOException(name + " does not begin with what it is a backup of");
         }
-        return BackupHead.decode(first);
+        return BackupHeader.decode(first);
     }
 
     /// Durable on return.
     ///
     /// @param directory new, empty, or left by a restore that did not come to its end
     /// @throws IOException with a sentence for people; a directory that was begun is refused by every start
-    public static BackupHead into(Path directory, InputStream backup, String name)
+    public static BackupHeader into(Path directory, InputStream backup, String name)
             throws IOException {
-        FrameReader frames = new FrameReader(backup, name);
-        BackupHead head = head(frames, name);
+        BackupFrameReader frames = new BackupFrameReader(backup, name);
+        BackupHeader head = head(frames, name);
         refuseUsed(directory);
         Platform platform = RealPlatform.at(directory);
         try (Closeable lock = platform.disk().tryLock("lock")) {
@@ -186,7 +186,7 @@ public final class Restore {
             its.write(ByteBuffer.wrap(identity), 0);
             its.sync();
         }
-        if (head.alone()) {
+        if (head.singleVoter()) {
             RaftGroups.foundAnew(platform);
         } else {
             foundAnew();
@@ -205,7 +205,7 @@ public final class Restore {
     }
 
     private void all() throws IOException {
-        for (Frame frame = frames.next(); frame.type() != Frame.Type.END; frame = frames.next()) {
+        for (BackupFrame frame = frames.next(); frame.type() != BackupFrame.Type.END; frame = frames.next()) {
             switch (frame.type()) {
                 case FILE -> piece(frame.payload());
                 case RECORD -> record(frame.payload());

@@ -147,7 +147,7 @@ public final class ConfigCommand {
             }
             Table table = new Table(setting.key(), setting.description());
             table.row("allowed", setting.allowedText());
-            table.row("default", setting.fallback());
+            table.row("default", setting.defaultValue());
             table.row("variable", setting.environmentName());
             table.row("reload", setting.reloadable() ? "while running" : "needs a restart");
             table.print(out());

@@ -4,7 +4,7 @@ import io.mainstay.cli.AdminCommand.Form;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.Json;
-import io.mainstay.common.backup.BackupHead;
+import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.server.backup.Restore;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.node.Logs;
@@ -77,11 +77,11 @@ public final class RestoreCommand implements Callable<Integer> {
         try (InputStream backup =
                 new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
             if (check) {
-                BackupHead head = Restore.check(backup, name);
+                BackupHeader head = Restore.check(backup, name);
                 tell(fields(head), "%s is whole: %s".formatted(name, of(head)));
             } else {
                 NodeConfig config = options.load();
-                BackupHead head = Restore.into(config.dataDir(), backup, name);
+                BackupHeader head = Restore.into(config.dataDir(), backup, name);
                 look(config, head);
             }
             return ExitCode.OK;
@@ -92,7 +92,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private void look(NodeConfig config, BackupHead head) {
+    private void look(NodeConfig config, BackupHeader head) {
         RestoredNode.Contents contents;
         try {
             contents = RestoredNode.look(config);
@@ -138,14 +138,14 @@ public final class RestoreCommand implements Callable<Integer> {
                 .formatted(contents.openTransactions(), contents.jobs(), config.dataDir());
     }
 
-    private static String of(BackupHead head) {
-        return "%s as it was at %s".formatted(head.node(), head.made());
+    private static String of(BackupHeader head) {
+        return "%s as it was at %s".formatted(head.node(), head.createdAt());
     }
 
-    private static Map<String, Object> fields(BackupHead head) {
+    private static Map<String, Object> fields(BackupHeader head) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("node", head.node());
-        fields.put("made", head.made());
+        fields.put("made", head.createdAt());
         fields.put("version", head.version());
         fields.put("cluster", head.cluster());
         return fields;

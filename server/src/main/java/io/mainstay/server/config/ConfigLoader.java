@@ -1,6 +1,6 @@
 package io.mainstay.server.config;
 
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
@@ -86,7 +86,7 @@ public final class ConfigLoader {
         ConfigLoader loader = new ConfigLoader(settings);
         for (Setting setting : settings.all()) {
             loader.values.put(
-                    setting.key(), new Value(setting, setting.fallback(), Origin.DEFAULT));
+                    setting.key(), new Value(setting, setting.defaultValue(), Origin.DEFAULT));
         }
         if (file != null) {
             YamlFile.read(file, loader::take, loader.problems);
@@ -138,11 +138,11 @@ public final class ConfigLoader {
             unknown(key, origin, settings.nearest(key));
             return;
         }
-        Optional<String> refusal = setting.refusal(text);
+        Optional<String> refusal = setting.validate(text);
         if (refusal.isPresent()) {
             problems.add(new ConfigProblem(key, origin, refusal.get()));
         } else {
-            values.put(key, new Value(setting, setting.normal(text), origin));
+            values.put(key, new Value(setting, setting.normalize(text), origin));
         }
     }
 
@@ -194,9 +194,9 @@ public final class ConfigLoader {
         }
     }
 
-    private void object(Configuration all, Objection objection) {
+    private void object(Configuration all, SettingViolation objection) {
         Value value = all.value(objection.key());
-        problems.add(new ConfigProblem(objection.key(), value.origin(), objection.sentence()));
+        problems.add(new ConfigProblem(objection.key(), value.origin(), objection.message()));
     }
 
     private void collector(Value endpoint) {
@@ -231,7 +231,7 @@ public final class ConfigLoader {
                 .isPresent()) {
             object(
                     all,
-                    new Objection(
+                    new SettingViolation(
                             "backup.folder",
                             "backup.folder is \"%s\", which lies in the data directory: each backup would hold those before it; allowed: any other folder"
                                     .formatted(all.text("backup.folder"))));
@@ -240,7 +240,7 @@ public final class ConfigLoader {
         if (hours.isEmpty() || !hours.stream().allMatch(hour -> HOUR.matcher(hour).matches())) {
             object(
                     all,
-                    new Objection(
+                    new SettingViolation(
                             Settings.BACKUP_HOURS,
                             "%s is \"%s\", allowed: hours of the day from 0 to 23, joined by commas, as 2,14"
                                     .formatted(
@@ -260,7 +260,7 @@ public final class ConfigLoader {
             if (other != null) {
                 object(
                         all,
-                        new Objection(
+                        new SettingViolation(
                                 head.id() + ".port",
                                 "%s.port and %s.port are both %d; give one of them another port or turn it off"
                                         .formatted(other.id(), head.id(), port)));

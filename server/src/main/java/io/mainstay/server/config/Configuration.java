@@ -40,7 +40,7 @@ public final class Configuration implements SettingValues {
     }
 
     @Override
-    public boolean isGiven(String key) {
+    public boolean isExplicitlySet(String key) {
         return value(key).origin().layer() != Origin.Layer.DEFAULT;
     }
 

@@ -69,7 +69,7 @@ public record NodeConfig(
                 : new Traces(
                         endpoint,
                         values.ratio("traces.sample-ratio"),
-                        values.smallNumber("traces.max-spans"));
+                        values.intValue("traces.max-spans"));
     }
 
     static NodeConfig of(Configuration values) {
@@ -81,11 +81,11 @@ public record NodeConfig(
                 values.text("node.id"),
                 values.text("bind"),
                 certificate == null || key == null ? null : new TlsKeys(certificate, key),
-                values.smallNumber("groups.data"),
+                values.intValue("groups.data"),
                 new Journal(
-                        values.smallNumber("journal.segment-bytes"),
+                        values.intValue("journal.segment-bytes"),
                         values.number("disk.watermark-bytes")),
-                values.smallNumber("amqp.memory-watermark-percent"),
+                values.intValue("amqp.memory-watermark-percent"),
                 traces(values),
                 new Log(values.text("log.format"), values.text("log.level")));
     }

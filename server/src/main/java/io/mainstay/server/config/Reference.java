@@ -14,9 +14,9 @@ public final class Reference {
                     "| `%s` | %s | %s | `%s` | %s |%n"
                             .formatted(
                                     setting.key(),
-                                    setting.fallback().isEmpty()
+                                    setting.defaultValue().isEmpty()
                                             ? ""
-                                            : "`" + setting.fallback() + "`",
+                                            : "`" + setting.defaultValue() + "`",
                                     setting.allowedText(),
                                     setting.environmentName(),
                                     setting.description()));

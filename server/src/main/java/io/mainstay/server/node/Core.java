@@ -2,7 +2,7 @@ package io.mainstay.server.node;
 
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.Check;
-import io.mainstay.common.Services;
+import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.cluster.Address;
 import io.mainstay.kernel.cluster.Cluster;
 import io.mainstay.kernel.cluster.FirstNodes;
@@ -61,7 +61,7 @@ record Core(
         Platform platform,
         SegmentedJournal journal,
         RaftGroups groups,
-        Services services,
+        NodeServices services,
         List<Domain> domains,
         Cluster cluster,
         Parts parts)
@@ -79,11 +79,11 @@ record Core(
     ///
     /// @throws IOException with a sentence for people; everything that was opened is closed again
     static Core open(NodeConfig config) throws IOException {
-        return open(config, new Services());
+        return open(config, new NodeServices());
     }
 
     /// Opens it with what the node itself offers its domains. See the first method.
-    static Core open(NodeConfig config, Services services) throws IOException {
+    static Core open(NodeConfig config, NodeServices services) throws IOException {
         try (StartWatch watch = new StartWatch()) {
             return open(config, services, watch);
         }
@@ -92,7 +92,7 @@ record Core(
     /// As the others.
     ///
     /// @param watch hears what it does
-    static Core open(NodeConfig config, Services services, StartWatch watch) throws IOException {
+    static Core open(NodeConfig config, NodeServices services, StartWatch watch) throws IOException {
         Parts parts = new Parts();
         try {
             Core core = open(config, services, parts, watch);
@@ -116,7 +116,7 @@ record Core(
 
     /// @return `null`: it is to be opened again, and has copies of queues then
     private static @Nullable Core open(
-            NodeConfig config, Services services, Parts parts, StartWatch watch)
+            NodeConfig config, NodeServices services, Parts parts, StartWatch watch)
             throws IOException, InterruptedException {
         Optional<String> objection = DataDirectory.objection(config.dataDir());
         if (objection.isPresent()) {
@@ -147,7 +147,7 @@ record Core(
         parts.add(cluster);
         cluster.zone(config.values().text("cluster.zone"));
         cluster.link().limitCopies(config.values().number("cluster.copy-bytes-per-second"));
-        services.offer(PeerCalls.class, cluster.calls());
+        services.register(PeerCalls.class, cluster.calls());
         watch.step("looks for its cluster");
         RaftGroupsConfig kept =
                 cluster.join(
@@ -226,9 +226,9 @@ record Core(
             return false;
         }
         groups.writeUpTo(() -> placement.placement().level());
-        services.offer(Cluster.class, cluster);
-        services.offer(PlacementMachine.class, placement);
-        services.offer(
+        services.register(Cluster.class, cluster);
+        services.register(PlacementMachine.class, placement);
+        services.register(
                 Questions.class,
                 new Questions(
                         new PeerQuestionLink(
@@ -323,7 +323,7 @@ record Core(
     /// Where other nodes reach this one.
     static Address address(NodeConfig config) {
         return new Address(
-                config.values().text("cluster.address"), config.values().smallNumber("peer.port"));
+                config.values().text("cluster.address"), config.values().intValue("peer.port"));
     }
 
     /// A planned stop is no fault: whoever leads next does so before this node goes.

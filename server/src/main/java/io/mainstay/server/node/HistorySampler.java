@@ -57,7 +57,7 @@ final class HistorySampler implements AutoCloseable {
     private final ProtectionEvents protection;
     private final LostServices lost;
     private int held;
-    private final Threads.Running looking;
+    private final Threads.Handle looking;
     private Counted last;
     private long step;
 

@@ -3,7 +3,7 @@ package io.mainstay.server.node;
 import io.mainstay.access.api.Access;
 import io.mainstay.cli.BuildInfo;
 import io.mainstay.cli.VersionCommand;
-import io.mainstay.common.Services;
+import io.mainstay.common.NodeServices;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.ClusterStatus;
 import io.mainstay.head.base.HeadContext;
@@ -69,9 +69,9 @@ public final class Node implements StartedNode {
             checkTls(config);
             LOG.info("Mainstay {} starts on Java {}", BuildInfo.present(), Runtime.version());
             Tracing tracing = node.tracing(config);
-            Services services = new Services();
+            NodeServices services = new NodeServices();
             if (tracing != null) {
-                services.offer(MessageTraces.class, tracing.messages());
+                services.register(MessageTraces.class, tracing.messages());
             }
             Core core = Core.open(config, services, watch);
             node.parts.add(core);
@@ -135,7 +135,7 @@ public final class Node implements StartedNode {
         parts.add(alarm);
         metrics.alarm(alarm);
         VitalsMonitor vitals = vitals(core, alarm);
-        Services services = core.services();
+        NodeServices services = core.services();
         History history = History.open(core.platform().disk(), core.platform().clock());
         parts.add(history);
         HistorySampler sampler =
@@ -185,9 +185,9 @@ public final class Node implements StartedNode {
                         health::now,
                         alarm.memory()::usedBytes,
                         core.platform().clock());
-        services.offer(PublishAlarm.class, alarm);
+        services.register(PublishAlarm.class, alarm);
         cluster(config, core, pictures);
-        services.offer(
+        services.register(
                 NodeStatus.class,
                 new CoreStatus(
                         core,
@@ -199,8 +199,8 @@ public final class Node implements StartedNode {
                         config.journal().watermarkBytes(),
                         new ProcessProbe(core.journal(), new JvmMemory()),
                         health.certificateEnd()));
-        services.offer(NodeBackup.class, maker);
-        services.offer(Vertx.class, vertx);
+        services.register(NodeBackup.class, maker);
+        services.register(Vertx.class, vertx);
         heads.start(
                 config.house().heads(),
                 new HeadContext(
@@ -249,11 +249,11 @@ public final class Node implements StartedNode {
 
     /// What people and other nodes ask of the cluster, and what it does by itself then.
     private void cluster(NodeConfig config, Core core, Pictures pictures) {
-        Services services = core.services();
+        NodeServices services = core.services();
         PlacementMachine placement = services.get(PlacementMachine.class);
         IntFunction<List<String>> alone =
                 node -> LoneQueues.of(services.get(Messaging.class).topology().view(), node);
-        services.offer(
+        services.register(
                 ClusterStatus.class,
                 new ClusterFigures(
                         core.cluster(),

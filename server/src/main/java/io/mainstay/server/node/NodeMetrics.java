@@ -3,7 +3,7 @@ package io.mainstay.server.node;
 import com.sun.management.ThreadMXBean;
 
 import io.mainstay.cli.BuildInfo;
-import io.mainstay.common.Meters;
+import io.mainstay.common.MetricRegistry;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
@@ -30,7 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
 
 /// The node's metrics. Their number does not grow with services or instances: names of clients are never labels.
-final class NodeMetrics implements Meters, AutoCloseable {
+final class NodeMetrics implements MetricRegistry, AutoCloseable {
 
     private final PrometheusMeterRegistry meters =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -138,7 +138,7 @@ final class NodeMetrics implements Meters, AutoCloseable {
     }
 
     @Override
-    public void gauge(Figure figure, DoubleSupplier now) {
+    public void gauge(Metric figure, DoubleSupplier now) {
         Gauge.builder(figure.name(), now, DoubleSupplier::getAsDouble)
                 .description(orNull(figure.description()))
                 .baseUnit(orNull(figure.unit()))
@@ -148,7 +148,7 @@ final class NodeMetrics implements Meters, AutoCloseable {
     }
 
     @Override
-    public void counter(Figure figure, DoubleSupplier now) {
+    public void counter(Metric figure, DoubleSupplier now) {
         // The meter itself holds its source weakly.
         sources.add(now);
         FunctionCounter.builder(figure.name(), now, DoubleSupplier::getAsDouble)
@@ -162,7 +162,7 @@ final class NodeMetrics implements Meters, AutoCloseable {
         return text.isEmpty() ? null : text;
     }
 
-    private static Tags tags(Figure figure) {
+    private static Tags tags(Metric figure) {
         return figure.labels().entrySet().stream()
                 .reduce(
                         Tags.empty(),

@@ -21,7 +21,7 @@ final class ResourceAlarm implements PublishAlarm, AutoCloseable {
     private final BooleanSupplier quorumDiskFull;
     private final MemoryAlarm memory;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final Threads.Running looking;
+    private final Threads.Handle looking;
     private volatile boolean diskLow;
     private volatile boolean memoryLow;
     private volatile boolean quorumDiskLow;

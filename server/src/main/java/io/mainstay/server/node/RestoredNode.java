@@ -1,7 +1,7 @@
 package io.mainstay.server.node;
 
 import io.mainstay.access.api.Access;
-import io.mainstay.common.Services;
+import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.group.BrokenState;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.registry.api.Registry;
@@ -64,7 +64,7 @@ public final class RestoredNode {
         try (Core core = Core.open(config)) {
             BrokenState.requireLoaded(core.groups());
             forgetOthers(core);
-            Services services = core.services();
+            NodeServices services = core.services();
             Registry registry = services.get(Registry.class);
             List<RegistryView> views = registry.namespaces().stream().map(registry::view).toList();
             MessagingTotals.Now messaging = services.get(MessagingTotals.class).now();

@@ -25,7 +25,7 @@ final class StartWatch implements AutoCloseable {
     private final Clock clock = new SystemClock();
     private final long begin = clock.nanoTime();
     private final Consumer<String> log;
-    private final Threads.Running telling;
+    private final Threads.Handle telling;
     private volatile Supplier<String> step = () -> "begins";
 
     /// Watches until it is closed.

@@ -95,18 +95,18 @@ public final class PeerFileFormats {
         }
 
         @Override
-        public Running start(String name, Runnable body) {
+        public Handle start(String name, Runnable body) {
             body.run();
             return () -> {};
         }
 
         @Override
-        public Running startVirtual(String name, Runnable body) {
+        public Handle startVirtual(String name, Runnable body) {
             return start(name, body);
         }
 
         @Override
-        public Running every(String name, Duration period, Runnable work) {
+        public Handle every(String name, Duration period, Runnable work) {
             throw new UnsupportedOperationException(name);
         }
     }

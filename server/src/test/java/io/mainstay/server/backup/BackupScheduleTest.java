@@ -2,9 +2,9 @@ package io.mainstay.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.common.backup.BackupHead;
-import io.mainstay.common.backup.Frame;
-import io.mainstay.common.backup.FrameWriter;
+import io.mainstay.common.backup.BackupHeader;
+import io.mainstay.common.backup.BackupFrame;
+import io.mainstay.common.backup.BackupFrameWriter;
 import io.mainstay.platform.Clock;
 
 import org.junit.jupiter.api.Test;
@@ -53,12 +53,12 @@ class BackupScheduleTest {
         if (!broken.isEmpty()) {
             throw new IOException(broken);
         }
-        FrameWriter frames = new FrameWriter(to);
+        BackupFrameWriter frames = new BackupFrameWriter(to);
         frames.write(
-                Frame.Type.HEAD,
-                new BackupHead(now.toString(), "node/1", "0", "c", 1 << 24, 0, true).encode());
+                BackupFrame.Type.HEAD,
+                new BackupHeader(now.toString(), "node/1", "0", "c", 1 << 24, 0, true).encode());
         if (!cutOff) {
-            frames.write(Frame.Type.END);
+            frames.write(BackupFrame.Type.END);
         }
     }
 

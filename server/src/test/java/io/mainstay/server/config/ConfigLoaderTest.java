@@ -235,7 +235,7 @@ class ConfigLoaderTest {
     void everyDefaultIsAllowedAndEveryKeyHasItsOwnVariable() {
         Set<String> variables = new HashSet<>();
         for (Setting setting : Settings.mainstay().all()) {
-            assertThat(setting.refusal(setting.fallback())).as(setting.key()).isEmpty();
+            assertThat(setting.validate(setting.defaultValue())).as(setting.key()).isEmpty();
             assertThat(variables.add(setting.environmentName())).as(setting.key()).isTrue();
             assertThat(setting.description()).as(setting.key()).endsWith(".");
         }

@@ -40,7 +40,7 @@ final class ProbeDomain implements Domain {
         CommandBatcher<Long> commands =
                 new CommandBatcher<>(groups.meta(), MachineId.PROBE, 1 << 20, new NoReply());
         context.services()
-                .offer(
+                .register(
                         Visits.class,
                         new Visits() {
                             @Override

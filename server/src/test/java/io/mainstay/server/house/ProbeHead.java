@@ -1,6 +1,6 @@
 package io.mainstay.server.house;
 
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.head.base.Endpoint;
@@ -40,9 +40,9 @@ final class ProbeHead implements HeadFactory {
     }
 
     @Override
-    public List<Objection> check(SettingValues values) {
+    public List<SettingViolation> check(SettingValues values) {
         return values.text("probe.greeting").isBlank()
-                ? List.of(new Objection("probe.greeting", "probe.greeting must not be empty"))
+                ? List.of(new SettingViolation("probe.greeting", "probe.greeting must not be empty"))
                 : List.of();
     }
 

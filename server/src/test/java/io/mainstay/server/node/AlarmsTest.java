@@ -66,18 +66,18 @@ class AlarmsTest {
         Runnable work = () -> {};
 
         @Override
-        public Running start(String name, Runnable body) {
+        public Handle start(String name, Runnable body) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public Running every(String name, Duration period, Runnable every) {
+        public Handle every(String name, Duration period, Runnable every) {
             work = every;
             return () -> {};
         }
 
         @Override
-        public Running startVirtual(String name, Runnable body) {
+        public Handle startVirtual(String name, Runnable body) {
             throw new UnsupportedOperationException();
         }
     }

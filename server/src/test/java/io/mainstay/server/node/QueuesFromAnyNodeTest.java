@@ -2,7 +2,7 @@ package io.mainstay.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.common.Services;
+import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.cluster.Address;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.messaging.api.ComposedMessage;
@@ -64,7 +64,7 @@ class QueuesFromAnyNodeTest {
         House.MAINSTAY.heads().stream()
                 .flatMap(head -> head.ports().stream())
                 .forEach(port -> all.put(port.id() + ".enabled", "false"));
-        Services services = new Services();
+        NodeServices services = new NodeServices();
         Core core = Core.open(ConfigLoader.load(null, all, Map.of()), services);
         nodes.put(name, core);
         core.domains().forEach(Domain::opened);

@@ -134,7 +134,7 @@ public final class AccessCommandCodec {
             case 10 -> new PutMessagingUser(Fields.text(in), Fields.texts(in), Fields.text(in));
             case 11 -> new ClosePorts(Fields.ports(in));
             case 12 -> new OpenPorts(Fields.ports(in));
-            default -> throw new Check.BrokenAssumption("access command of kind " + kind);
+            default -> throw new Check.InvariantViolation("access command of kind " + kind);
         };
     }
 }

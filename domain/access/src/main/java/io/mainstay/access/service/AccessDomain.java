@@ -39,7 +39,7 @@ public final class AccessDomain implements Domain {
     @Override
     public void start(RaftGroups groups) {
         context.services()
-                .offer(
+                .register(
                         Access.class,
                         AccessService.open(context.platform(), groups.meta(), machine));
     }

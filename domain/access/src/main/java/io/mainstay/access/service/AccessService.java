@@ -312,7 +312,7 @@ public final class AccessService implements Access {
                                             namespaces.size())));
             return false;
         }
-        boolean good = namespaces.stream().allMatch(NamespaceName::isGood);
+        boolean good = namespaces.stream().allMatch(NamespaceName::isValid);
         if (!good) {
             done.accept(new Refused(Reason.INVALID, "a namespace has " + NamespaceName.RULE));
         }

@@ -222,7 +222,7 @@ public final class CoordinationCommandCodec {
             case IMPORT -> ImportCodec.read(in);
             case FORGET -> new Forget(in.text());
             default ->
-                    throw new Check.BrokenAssumption("a command of coordination of kind " + kind);
+                    throw new Check.InvariantViolation("a command of coordination of kind " + kind);
         };
     }
 
@@ -262,7 +262,7 @@ public final class CoordinationCommandCodec {
                 yield new SetAccess(path, access, version(in));
             }
             case CHECK -> new CheckVersion(path, version(in));
-            default -> throw new Check.BrokenAssumption("a change of a znode of kind " + kind);
+            default -> throw new Check.InvariantViolation("a change of a znode of kind " + kind);
         };
     }
 

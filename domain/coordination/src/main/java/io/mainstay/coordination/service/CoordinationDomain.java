@@ -1,10 +1,10 @@
 package io.mainstay.coordination.service;
 
 import io.mainstay.common.Check;
-import io.mainstay.common.Fences;
-import io.mainstay.common.Meters;
-import io.mainstay.common.Meters.Figure;
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.FencingTokenValidator;
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.coordination.api.Coordination;
@@ -54,7 +54,7 @@ public final class CoordinationDomain implements Domain {
 
     private final DomainContext context;
     private final TreeMap<Integer, Tree> trees = new TreeMap<>();
-    private Threads.@Nullable Running ticker;
+    private Threads.@Nullable Handle ticker;
 
     private CoordinationDomain(DomainContext context) {
         this.context = context;
@@ -68,11 +68,11 @@ public final class CoordinationDomain implements Domain {
             }
 
             @Override
-            public List<Objection> check(SettingValues values) {
+            public List<SettingViolation> check(SettingValues values) {
                 return values.number(MIN_SESSION) <= values.number(MAX_SESSION)
                         ? List.of()
                         : List.of(
-                                new Objection(
+                                new SettingViolation(
                                         MIN_SESSION,
                                         "%s is above %s".formatted(MIN_SESSION, MAX_SESSION)));
             }
@@ -145,11 +145,11 @@ public final class CoordinationDomain implements Domain {
         SettingValues values = context.settings();
         CoordinationLimits limits =
                 new CoordinationLimits(
-                        values.smallNumber(MIN_SESSION),
-                        values.smallNumber(MAX_SESSION),
-                        values.smallNumber(MAX_REQUEST),
+                        values.intValue(MIN_SESSION),
+                        values.intValue(MAX_SESSION),
+                        values.intValue(MAX_REQUEST),
                         own.sessions(),
-                        values.smallNumber(CONTAINER_SWEEP));
+                        values.intValue(CONTAINER_SWEEP));
         Questions questions =
                 context.services()
                         .find(Questions.class)
@@ -171,11 +171,11 @@ public final class CoordinationDomain implements Domain {
                                 CoordinationService.TICK,
                                 () -> trees.values().forEach(Tree::tick));
         Coordination usual = Check.present(tree(Trees.USUAL), "no tree");
-        context.services().offer(Trees.class, this::tree);
-        context.services().offer(Coordination.class, usual);
-        context.services().offer(TreeNodes.class, this::nodes);
-        context.services().offer(TreeQuorums.class, tree -> quorum(groups, tree));
-        context.services().offer(Fences.class, (lock, token) -> holds(usual.locks(), lock, token));
+        context.services().register(Trees.class, this::tree);
+        context.services().register(Coordination.class, usual);
+        context.services().register(TreeNodes.class, this::nodes);
+        context.services().register(TreeQuorums.class, tree -> quorum(groups, tree));
+        context.services().register(FencingTokenValidator.class, (lock, token) -> holds(usual.locks(), lock, token));
     }
 
     private long maxTreeBytes() {
@@ -249,23 +249,23 @@ public final class CoordinationDomain implements Domain {
     }
 
     @Override
-    public void measure(Meters meters) {
+    public void measure(MetricRegistry meters) {
         meters.gauge(
-                Figure.of("mainstay.coordination.znodes", "znodes of all trees"),
+                Metric.of("mainstay.coordination.znodes", "znodes of all trees"),
                 () -> sum(tree -> tree.watches.tree().count()));
         meters.gauge(
-                Figure.of("mainstay.coordination.tree.size", "Estimated heap of all znodes")
-                        .in("bytes"),
+                Metric.of("mainstay.coordination.tree.size", "Estimated heap of all znodes")
+                        .withUnit("bytes"),
                 this::treeBytes);
         meters.gauge(
-                Figure.of("mainstay.coordination.tree.limit", "Max estimated heap of all znodes")
-                        .in("bytes"),
+                Metric.of("mainstay.coordination.tree.limit", "Max estimated heap of all znodes")
+                        .withUnit("bytes"),
                 this::maxTreeBytes);
         meters.gauge(
-                Figure.of("mainstay.coordination.sessions", "clients with a session"),
+                Metric.of("mainstay.coordination.sessions", "clients with a session"),
                 () -> sum(tree -> tree.machine.sessions().size()));
         meters.gauge(
-                Figure.of("mainstay.coordination.watches", "watches, one for each path and client"),
+                Metric.of("mainstay.coordination.watches", "watches, one for each path and client"),
                 () -> sum(tree -> tree.watches.count()));
     }
 
@@ -281,7 +281,7 @@ public final class CoordinationDomain implements Domain {
 
     @Override
     public void close() {
-        Threads.Running running = ticker;
+        Threads.Handle running = ticker;
         if (running != null) {
             running.close();
         }

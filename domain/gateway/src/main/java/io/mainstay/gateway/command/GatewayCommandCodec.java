@@ -82,7 +82,7 @@ public final class GatewayCommandCodec {
         } else if (kind == 4) {
             return new Restore(note, in.number());
         }
-        throw new Check.BrokenAssumption("gateway command of kind " + kind);
+        throw new Check.InvariantViolation("gateway command of kind " + kind);
     }
 
     private static byte[] packed(ByteBuffer plan) {
@@ -120,7 +120,7 @@ public final class GatewayCommandCodec {
             }
             return Arrays.copyOf(plan, length);
         } catch (DataFormatException damaged) {
-            throw new Check.BrokenAssumption("a packed plan cannot be read: " + damaged);
+            throw new Check.InvariantViolation("a packed plan cannot be read: " + damaged);
         }
     }
 }

@@ -14,7 +14,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.platform.OperatorFile;
-import io.mainstay.platform.Threads.Running;
+import io.mainstay.platform.Threads.Handle;
 
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ public final class GatewayDomain implements Domain {
     private final GatewayMachine machine = new GatewayMachine();
     private final DomainContext context;
     private @Nullable GatewayService service;
-    private @Nullable Running watch;
+    private @Nullable Handle watch;
 
     private GatewayDomain(DomainContext context) {
         this.context = context;
@@ -73,7 +73,7 @@ public final class GatewayDomain implements Domain {
         GatewayService started =
                 GatewayService.open(context.platform().threads(), groups.meta(), machine);
         service = started;
-        context.services().offer(Gateway.class, started);
+        context.services().register(Gateway.class, started);
         context.settings()
                 .path(CONFIG.key())
                 .ifPresent(

@@ -43,7 +43,7 @@ final class WatchedFile {
 
     /// Called by one thread at a time.
     void look() {
-        String stamp = file.stamp();
+        String stamp = file.changeStamp();
         if (stamp.equals(seen)) {
             return;
         }
@@ -130,7 +130,7 @@ final class WatchedFile {
         return names.stream()
                 .flatMap(name -> Stream.of(name + ".yml", name + ".yaml", name + ".properties"))
                 .filter(name -> !name.equals(own) && name.matches("[\\w.-]+"))
-                .filter(name -> !file.beside(name).stamp().isEmpty())
+                .filter(name -> !file.sibling(name).changeStamp().isEmpty())
                 .findFirst()
                 .orElse(null);
     }

@@ -144,7 +144,7 @@ public final class LogCommandCodec {
                     bytes,
                     small.header());
         }
-        throw new Check.BrokenAssumption("a large body for " + command);
+        throw new Check.InvariantViolation("a large body for " + command);
     }
 
     private static Append withBody(Append small, long address, int bytes) {
@@ -203,7 +203,7 @@ public final class LogCommandCodec {
                             rest.getLong(),
                             rest.getInt());
             default ->
-                    throw new Check.BrokenAssumption(
+                    throw new Check.InvariantViolation(
                             "a command of kind " + kind + " for partitions");
         };
     }

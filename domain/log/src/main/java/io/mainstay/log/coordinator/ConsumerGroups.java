@@ -58,7 +58,7 @@ public final class ConsumerGroups implements AutoCloseable {
     private final List<CoordinatorPartition> partitions = new ArrayList<>();
     private final DueTasks timer;
     private final Events events;
-    private final Threads.Running ticker;
+    private final Threads.Handle ticker;
     private final CoordinatorAssembly coordinator;
     private final OffsetRequests offsets;
     private final GroupRequests requests;
@@ -184,7 +184,7 @@ public final class ConsumerGroups implements AutoCloseable {
                 platform.threads()
                         .every("mainstay-consumer-groups-timer", TICK, RESTING, this::tick);
         this.ticker = ticking;
-        timer.hurries(ticking::hurry);
+        timer.hurries(ticking::wakeUp);
     }
 
     private GroupCoordinatorService service() {

@@ -38,7 +38,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
     private final TransactionLog log;
     private final ConsumerGroups consumers;
     private final Markers markers;
-    private final Threads.Running ticker;
+    private final Threads.Handle ticker;
 
     /// Transactional ids whose markers are being written.
     private final Map<String, CompletableFuture<Boolean>> ending = new ConcurrentHashMap<>();

@@ -1,6 +1,6 @@
 package io.mainstay.log.service;
 
-import io.mainstay.common.Meters;
+import io.mainstay.common.MetricRegistry;
 import io.mainstay.kernel.blocks.IndexFiles;
 import io.mainstay.kernel.cluster.Cluster;
 import io.mainstay.kernel.domain.Domain;
@@ -33,7 +33,7 @@ import io.mainstay.log.state.TopicsMachine;
 import io.mainstay.log.state.TransactionsMachine;
 import io.mainstay.log.stream.StreamRecords;
 import io.mainstay.messaging.api.TopicRecords;
-import io.mainstay.platform.Workers;
+import io.mainstay.platform.WorkerPool;
 
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,7 @@ public final class LogDomain implements Domain {
     private final Map<Integer, ConsumersMachine> consumers = new ConcurrentHashMap<>();
     private final Map<Integer, TransactionsMachine> producers = new ConcurrentHashMap<>();
     private final Map<Integer, SharesMachine> sharesByGroup = new ConcurrentHashMap<>();
-    private final List<Workers> threads = new ArrayList<>();
+    private final List<WorkerPool> threads = new ArrayList<>();
     private @Nullable LogService service;
     private @Nullable ConsumerGroups groups;
     private @Nullable TransactionCoordinator transactions;
@@ -144,7 +144,7 @@ public final class LogDomain implements Domain {
                             + " s: see the log");
         }
         GroupSettings settings = new GroupSettingService(hosted.meta(), groupSettings);
-        context.services().offer(GroupSettings.class, settings);
+        context.services().register(GroupSettings.class, settings);
         ShareService shared =
                 new ShareService(
                         context.platform(),
@@ -154,7 +154,7 @@ public final class LogDomain implements Domain {
                         new DeadLetters(logs, settings, context.platform().clock(), logs::submit),
                         this::sharesOf);
         shares = shared;
-        context.services().offer(ShareGroups.class, shared);
+        context.services().register(ShareGroups.class, shared);
         List<RaftGroup> data = hosted.hosted(GroupKind.QUEUES);
         TransactionLog transactionLog =
                 new TransactionLog(
@@ -188,14 +188,14 @@ public final class LogDomain implements Domain {
                 new TransactionCoordinator(
                         context.platform(), transactionLog, coordinator, logs::endTransaction);
         transactions = ofProducers;
-        context.services().offer(ProducerTransactions.class, ofProducers);
-        context.services().offer(Logs.class, logs);
+        context.services().register(ProducerTransactions.class, ofProducers);
+        context.services().register(Logs.class, logs);
         context.services()
-                .offer(
+                .register(
                         PartitionProducers.class,
                         new LeftOpen(logs, transactionLog, context.platform().clock()));
         AclStore aclStore = new AclService(hosted.meta(), acls);
-        context.services().offer(AclStore.class, aclStore);
+        context.services().register(AclStore.class, aclStore);
         StreamRecords streamed =
                 new StreamRecords(
                         logs,
@@ -203,20 +203,20 @@ public final class LogDomain implements Domain {
                         Set.of(ConsumerGroups.TOPIC, TransactionCoordinator.TOPIC),
                         context.platform().threads());
         streams = streamed;
-        context.services().offer(TopicRecords.class, streamed);
-        context.services().offer(QuotaStore.class, new QuotaService(hosted.meta(), quotas));
-        context.services().offer(ConsumerGroups.class, coordinator);
-        context.services().offer(Groups.class, coordinator.known());
+        context.services().register(TopicRecords.class, streamed);
+        context.services().register(QuotaStore.class, new QuotaService(hosted.meta(), quotas));
+        context.services().register(ConsumerGroups.class, coordinator);
+        context.services().register(Groups.class, coordinator.known());
     }
 
     private Executor thread(String name) {
-        Workers worker = new Workers(context.platform().threads(), name, 1);
+        WorkerPool worker = new WorkerPool(context.platform().threads(), name, 1);
         threads.add(worker);
         return worker::submit;
     }
 
     @Override
-    public void measure(Meters meters) {
+    public void measure(MetricRegistry meters) {
         if (service != null) {
             LogFigures.register(service, meters);
         }
@@ -238,7 +238,7 @@ public final class LogDomain implements Domain {
         if (groups != null) {
             groups.close();
         }
-        threads.forEach(Workers::close);
+        threads.forEach(WorkerPool::close);
         if (shares != null) {
             shares.close();
         }

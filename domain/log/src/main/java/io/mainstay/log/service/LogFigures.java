@@ -1,7 +1,7 @@
 package io.mainstay.log.service;
 
-import io.mainstay.common.Meters;
-import io.mainstay.common.Meters.Figure;
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.log.api.LogPosition;
 import io.mainstay.log.api.Logs;
 import io.mainstay.log.api.TopicView;
@@ -58,14 +58,14 @@ record LogFigures(int topics, int partitions, long records, long bytes) {
         return fields;
     }
 
-    static void register(Logs logs, Meters meters) {
-        meters.gauge(Figure.of("mainstay.topics", ""), () -> of(logs).topics);
-        meters.gauge(Figure.of("mainstay.topic.partitions", ""), () -> of(logs).partitions);
+    static void register(Logs logs, MetricRegistry meters) {
+        meters.gauge(Metric.of("mainstay.topics", ""), () -> of(logs).topics);
+        meters.gauge(Metric.of("mainstay.topic.partitions", ""), () -> of(logs).partitions);
         meters.gauge(
-                Figure.of("mainstay.topic.records", "records that topics keep"),
+                Metric.of("mainstay.topic.records", "records that topics keep"),
                 () -> of(logs).records);
         meters.gauge(
-                Figure.of("mainstay.topic.size", "of the records that topics keep").in("bytes"),
+                Metric.of("mainstay.topic.size", "of the records that topics keep").withUnit("bytes"),
                 () -> of(logs).bytes);
     }
 }

@@ -32,7 +32,7 @@ import io.mainstay.log.view.BatchPlace;
 import io.mainstay.log.view.PartitionView;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
-import io.mainstay.platform.Workers;
+import io.mainstay.platform.WorkerPool;
 
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +77,7 @@ public final class LogService implements Logs, AutoCloseable {
     private final Platform platform;
     private final int node;
     private final TopicsMachine topics;
-    private final Workers codecs;
+    private final WorkerPool codecs;
     private final ValidationQueue validation;
     private final Function<String, SortedMap<Integer, String>> elsewhere;
     private final ReplicaTracker replicas;
@@ -86,13 +86,13 @@ public final class LogService implements Logs, AutoCloseable {
     private final Map<Integer, MinInSyncGuard> guards = new TreeMap<>();
     private final Watches watches = new Watches();
     private final PartitionKeeper keeper;
-    private final List<Workers> workers = new ArrayList<>();
+    private final List<WorkerPool> workers = new ArrayList<>();
     private final PartitionReader reader;
     private volatile @Nullable ProducerAppends producers;
-    private final Threads.Running ticker;
-    private final Threads.Running retention;
+    private final Threads.Handle ticker;
+    private final Threads.Handle retention;
     private final Compaction compaction;
-    private final Threads.Running compacting;
+    private final Threads.Handle compacting;
 
     /// Nothing is served before [#begin]. The groups run.
     ///
@@ -111,14 +111,14 @@ public final class LogService implements Logs, AutoCloseable {
         this.platform = platform;
         this.node = hosted.nodeId();
         this.topics = topics;
-        this.codecs = new Workers(platform.threads(), "mainstay-codec", CODEC_THREADS);
+        this.codecs = new WorkerPool(platform.threads(), "mainstay-codec", CODEC_THREADS);
         this.validation = new ValidationQueue(codecs::submit, MAX_QUEUED_BYTES);
         this.keeper = new PartitionKeeper(groups, topics::view);
         this.changes =
                 new TopicChangeService(
                         platform, hosted.meta(), topics, formatLevel, keeper, replicas);
         for (int i = 1; i <= READERS; i++) {
-            workers.add(new Workers(platform.threads(), "mainstay-log-reader-" + i, 1));
+            workers.add(new WorkerPool(platform.threads(), "mainstay-log-reader-" + i, 1));
         }
         this.reader = new PartitionReader(workers, new ReadFailures(platform.clock()));
         for (RaftGroup group : hosted.hosted(GroupKind.QUEUES)) {
@@ -588,6 +588,6 @@ public final class LogService implements Logs, AutoCloseable {
         compaction.end();
         compacting.close();
         codecs.close();
-        workers.forEach(Workers::close);
+        workers.forEach(WorkerPool::close);
     }
 }

@@ -13,7 +13,7 @@ import io.mainstay.log.api.StoredRecords;
 import io.mainstay.log.rules.BatchRules;
 import io.mainstay.log.view.BatchPlace;
 import io.mainstay.log.view.PartitionView;
-import io.mainstay.platform.Workers;
+import io.mainstay.platform.WorkerPool;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +31,11 @@ final class PartitionReader {
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(1 << 20));
 
     /// One thread each. The partitions of a raft group have the same one: what a read of the disk brought beyond what was wanted is at hand there for the next.
-    private final List<Workers> workers;
+    private final List<WorkerPool> workers;
 
     private final ReadFailures failures;
 
-    PartitionReader(List<Workers> workers, ReadFailures failures) {
+    PartitionReader(List<WorkerPool> workers, ReadFailures failures) {
         this.workers = workers;
         this.failures = failures;
     }

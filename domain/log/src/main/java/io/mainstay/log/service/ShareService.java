@@ -60,7 +60,7 @@ final class ShareService implements ShareGroups, ShareTable, AutoCloseable {
     private final Map<ShareKey, Open> open = new ConcurrentHashMap<>();
     private final Watches watches = new Watches();
     private final DeadLetters deadLetters;
-    private final Threads.Running ticker;
+    private final Threads.Handle ticker;
 
     /// Of a raft group with a copy on this node.
     private record Member(SharesMachine machine, CommandBatcher<Boolean> commands) {}

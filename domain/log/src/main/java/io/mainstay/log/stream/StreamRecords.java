@@ -12,7 +12,7 @@ import io.mainstay.log.api.TopicView;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.TopicRecords;
 import io.mainstay.platform.Threads;
-import io.mainstay.platform.Workers;
+import io.mainstay.platform.WorkerPool;
 
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.jspecify.annotations.Nullable;
@@ -34,14 +34,14 @@ public final class StreamRecords implements TopicRecords, AutoCloseable {
     private final Set<String> internal;
 
     /// Unfold records, which may take a while.
-    private final Workers workers;
+    private final WorkerPool workers;
 
     /// @param internal topics of the node itself
     public StreamRecords(Logs logs, AclStore acls, Set<String> internal, Threads threads) {
         this.logs = logs;
         this.acls = acls;
         this.internal = internal;
-        this.workers = new Workers(threads, "mainstay-topic-streams", 1);
+        this.workers = new WorkerPool(threads, "mainstay-topic-streams", 1);
     }
 
     private boolean isClosed(String topic) {

@@ -151,12 +151,12 @@ final class SimulatedBroker {
     /// Runs periodic work as events. Readers of records, the only other threads, are not needed.
     private final class Tickers implements Threads {
         @Override
-        public Running start(String name, Runnable body) {
+        public Handle start(String name, Runnable body) {
             return () -> {};
         }
 
         @Override
-        public Running every(String name, Duration period, Runnable work) {
+        public Handle every(String name, Duration period, Runnable work) {
             if (period.toSeconds() <= 1) {
                 host.every(period.toNanos(), work);
             }
@@ -164,7 +164,7 @@ final class SimulatedBroker {
         }
 
         @Override
-        public Running startVirtual(String name, Runnable body) {
+        public Handle startVirtual(String name, Runnable body) {
             throw new AssertionError("a thread " + name);
         }
     }

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.common.Meters;
-import io.mainstay.common.Services;
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.cluster.Cluster;
 import io.mainstay.kernel.domain.Domain;
@@ -140,12 +140,12 @@ public final class MessagingDomain implements Domain {
             throw new IOException(
                     "the queues were not ready within " + READY.toSeconds() + " s: see the log");
         }
-        Services services = context.services();
+        NodeServices services = context.services();
         services.find(Questions.class).ifPresent(messaging::share);
         // The log starts after messaging.
         messaging.topics().from(() -> services.find(TopicRecords.class).orElse(null));
-        services.offer(Messaging.class, messaging);
-        context.services().offer(MessagingTotals.class, totals);
+        services.register(Messaging.class, messaging);
+        context.services().register(MessagingTotals.class, totals);
     }
 
     /// Nodes that were members and do not come back.
@@ -175,7 +175,7 @@ public final class MessagingDomain implements Domain {
     }
 
     @Override
-    public void measure(Meters meters) {
+    public void measure(MetricRegistry meters) {
         MessagingFigures.register(messaging, totals, meters);
     }
 

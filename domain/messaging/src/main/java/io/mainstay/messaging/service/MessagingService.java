@@ -48,7 +48,7 @@ import io.mainstay.messaging.topic.TopicStreams;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
-import io.mainstay.platform.Workers;
+import io.mainstay.platform.WorkerPool;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -124,15 +124,15 @@ public final class MessagingService
     /// by the number of queues.
     private volatile @Nullable OtherNodes others;
 
-    private @Nullable Workers readers;
+    private @Nullable WorkerPool readers;
 
     private volatile Threads.@Nullable Ticker ticker;
 
     private volatile @Nullable FarFigures farFigures;
     private final StreamReaders readersHere = new StreamReaders();
     private volatile FarReplies replies = FarReplies.NONE;
-    private Threads.@Nullable Running figuresTicker;
-    private Threads.@Nullable Running lostTicker;
+    private Threads.@Nullable Handle figuresTicker;
+    private Threads.@Nullable Handle lostTicker;
 
     /// Without traces. See the other constructor.
     public MessagingService(Platform platform, Duration consumerTimeout) {
@@ -182,7 +182,7 @@ public final class MessagingService
         List<RaftGroup> groups =
                 all.hosted().stream().filter(group -> machines.containsKey(group.id())).toList();
         all.left().forEach(this::forgetIndexes);
-        readers = new Workers(platform.threads(), "mainstay-reader", READERS);
+        readers = new WorkerPool(platform.threads(), "mainstay-reader", READERS);
         ProposalBuffers buffers = new ProposalBuffers();
         Uploads uploads = new Uploads(platform.random().nextLong());
         List<Door> doors = new ArrayList<>();
@@ -374,7 +374,7 @@ public final class MessagingService
     public void hurry() {
         Threads.Ticker ticking = ticker;
         if (ticking != null) {
-            ticking.hurry();
+            ticking.wakeUp();
         }
     }
 

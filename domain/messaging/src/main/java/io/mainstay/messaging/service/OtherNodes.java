@@ -15,7 +15,7 @@ import io.mainstay.messaging.queue.remote.KnownCluster;
 import io.mainstay.messaging.queue.remote.ServedSessions;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
-import io.mainstay.platform.Workers;
+import io.mainstay.platform.WorkerPool;
 
 import java.time.Duration;
 import java.util.Map;
@@ -36,8 +36,8 @@ final class OtherNodes implements AutoCloseable {
     private final FarSessions far;
     private final Claims claims;
     private final ServedSessions served;
-    private final Workers worker;
-    private final Threads.Running pings;
+    private final WorkerPool worker;
+    private final Threads.Handle pings;
     private final Map<Integer, Ingress> ingresses = new ConcurrentHashMap<>();
     private final ProposalBuffers buffers = new ProposalBuffers();
     private final Uploads uploads;
@@ -58,7 +58,7 @@ final class OtherNodes implements AutoCloseable {
             Platform platform) {
         LongSupplier nowMs = () -> TimeUnit.NANOSECONDS.toMillis(platform.clock().nanoTime());
         this.uploads = new Uploads(platform.random().nextLong());
-        this.worker = new Workers(platform.threads(), "mainstay-far-queues", 1);
+        this.worker = new WorkerPool(platform.threads(), "mainstay-far-queues", 1);
         CallLink link = new CallLink(self, calls, kind, platform.random()::nextLong, nowMs);
         this.far =
                 new FarSessions(

@@ -54,7 +54,7 @@ final class FarMessaging implements GroupDoors, AutoCloseable {
     private final TcpPeerLink linkHere = new TcpPeerLink(new SystemThreads());
     private final InetSocketAddress addressThere;
     private final OtherNodes others;
-    private final Threads.Running ticker;
+    private final Threads.Handle ticker;
 
     FarMessaging(RealMessaging broker) throws IOException {
         this.there = broker.messaging;

@@ -74,7 +74,7 @@ public final class RegistryCommandCodec {
                     case PUT_METADATA -> new PutMetadata(in.key(), in.map());
                     case WEIGH -> new Weigh(in.key(), (int) in.number() - 1);
                     case ENABLE_PROTECTION -> new EnableProtection(in.flag());
-                    default -> throw new Check.BrokenAssumption("registry command " + kind);
+                    default -> throw new Check.InvariantViolation("registry command " + kind);
                 };
         Check.that(!in.hasMore(), "bytes behind registry command %d", kind);
         return command;

@@ -17,7 +17,7 @@ final class PushThread implements AutoCloseable {
     private final AtomicBoolean awake = new AtomicBoolean();
     private volatile @Nullable Thread thread;
     private volatile boolean ending;
-    private Threads.@Nullable Running running;
+    private Threads.@Nullable Handle running;
 
     void wake() {
         if (!awake.getAndSet(true)) {
@@ -51,7 +51,7 @@ final class PushThread implements AutoCloseable {
     @Override
     public void close() {
         ending = true;
-        Threads.Running started = running;
+        Threads.Handle started = running;
         if (started != null) {
             wake();
             started.close();

@@ -1,7 +1,7 @@
 package io.mainstay.registry.service;
 
-import io.mainstay.common.Meters;
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -50,13 +50,13 @@ public final class RegistryDomain implements Domain {
             }
 
             @Override
-            public List<Objection> check(SettingValues values) {
+            public List<SettingViolation> check(SettingValues values) {
                 try {
                     TcpProbe.networks(values);
                     return List.of();
                 } catch (IllegalArgumentException unreadable) {
                     return List.of(
-                            new Objection(
+                            new SettingViolation(
                                     TcpProbe.NETWORKS,
                                     TcpProbe.NETWORKS + ": " + unreadable.getMessage()));
                 }
@@ -95,9 +95,9 @@ public final class RegistryDomain implements Domain {
                 context.services()
                         .find(Questions.class)
                         .orElseGet(() -> new Questions(QuestionLink.ALONE)));
-        context.services().offer(Registry.class, registry);
-        context.services().offer(RegistryService.class, registry);
-        context.services().offer(PushEngine.class, registry.push());
+        context.services().register(Registry.class, registry);
+        context.services().register(RegistryService.class, registry);
+        context.services().register(PushEngine.class, registry.push());
     }
 
     @Override
@@ -106,7 +106,7 @@ public final class RegistryDomain implements Domain {
     }
 
     @Override
-    public void measure(Meters meters) {
+    public void measure(MetricRegistry meters) {
         RegistryFigures.register(registry, meters);
     }
 
@@ -124,15 +124,15 @@ public final class RegistryDomain implements Domain {
         RegistryConfig usual = RegistryConfig.DEFAULT;
         return new RegistryConfig(
                 new RegistryLimits(
-                        values.smallNumber("registry.max-instances"),
+                        values.intValue("registry.max-instances"),
                         RegistryLimits.DEFAULT.maxNamespaces()),
                 usual.protection()
                         .with(
                                 values.isOn("registry.protection.enabled"),
                                 values.number("registry.protection.service-percent") / 100.0,
-                                values.smallNumber("registry.protection.service-min"),
+                                values.intValue("registry.protection.service-min"),
                                 values.number("registry.protection.global-percent") / 100.0,
-                                values.smallNumber("registry.protection.global-min"),
+                                values.intValue("registry.protection.global-min"),
                                 values.number("registry.protection.max-ms")),
                 values.number("registry.delta-window-ms"),
                 values.number("registry.push-bytes-per-second"),

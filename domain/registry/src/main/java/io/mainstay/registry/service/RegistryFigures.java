@@ -1,7 +1,7 @@
 package io.mainstay.registry.service;
 
-import io.mainstay.common.Meters;
-import io.mainstay.common.Meters.Figure;
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.registry.api.InstanceStatus;
 import io.mainstay.registry.api.ProtectionView;
 import io.mainstay.registry.api.Registry;
@@ -17,49 +17,49 @@ final class RegistryFigures {
 
     private RegistryFigures() {}
 
-    static void register(RegistryService registry, Meters meters) {
+    static void register(RegistryService registry, MetricRegistry meters) {
         for (InstanceStatus status : InstanceStatus.values()) {
             meters.gauge(
-                    Figure.of("mainstay.registry.instances", "").with("status", status.name()),
+                    Metric.of("mainstay.registry.instances", "").withLabel("status", status.name()),
                     () -> count(registry, status));
         }
-        meters.counter(Figure.of("mainstay.registry.beats", ""), () -> registry.totals().beats());
+        meters.counter(Metric.of("mainstay.registry.beats", ""), () -> registry.totals().beats());
         meters.counter(
-                Figure.of("mainstay.registry.changes", ""), () -> registry.totals().changes());
+                Metric.of("mainstay.registry.changes", ""), () -> registry.totals().changes());
         meters.gauge(
-                Figure.of("mainstay.registry.protected", "scopes whose evictions are held"),
+                Metric.of("mainstay.registry.protected", "scopes whose evictions are held"),
                 () -> protectedScopes(registry));
         push(registry.push(), meters);
     }
 
-    private static void push(PushEngine push, Meters meters) {
+    private static void push(PushEngine push, MetricRegistry meters) {
         meters.gauge(
-                Figure.of(
+                Metric.of(
                         "mainstay.push.subscriptions",
                         "services that streaming clients subscribe to, for each client"),
                 () -> push.totals().subscriptions());
         meters.gauge(
-                Figure.of(
+                Metric.of(
                         "mainstay.push.behind",
                         "subscriptions that have not been told what there is"),
                 () -> push.totals().behind());
         meters.gauge(
-                Figure.of("mainstay.push.lag", "how long the one that is behind for longest is so")
-                        .in("seconds"),
+                Metric.of("mainstay.push.lag", "how long the one that is behind for longest is so")
+                        .withUnit("seconds"),
                 () -> push.totals().lagNanos() / 1e9);
-        meters.counter(Figure.of("mainstay.push.updates", ""), () -> push.totals().pushes());
+        meters.counter(Metric.of("mainstay.push.updates", ""), () -> push.totals().pushes());
         meters.counter(
-                Figure.of("mainstay.push.full", "updates that said everything"),
+                Metric.of("mainstay.push.full", "updates that said everything"),
                 () -> push.totals().full());
         meters.counter(
-                Figure.of(
+                Metric.of(
                         "mainstay.push.merged",
                         "updates that covered more than one round of pushes"),
                 () -> push.totals().merged());
         meters.counter(
-                Figure.of("mainstay.push.sent", "").in("bytes"), () -> push.totals().bytes());
+                Metric.of("mainstay.push.sent", "").withUnit("bytes"), () -> push.totals().bytes());
         meters.counter(
-                Figure.of("mainstay.push.waits", "how often a subscriber could not take an update"),
+                Metric.of("mainstay.push.waits", "how often a subscriber could not take an update"),
                 () -> push.totals().waits());
     }
 

@@ -103,7 +103,7 @@ public final class RegistryService implements Registry, AutoCloseable {
     private final long openedNanos;
     private final Provisional provisional;
     private final Map<Integer, RegistryMachine> machines = new ConcurrentHashMap<>();
-    private final List<Threads.Running> running = new ArrayList<>();
+    private final List<Threads.Handle> running = new ArrayList<>();
     private volatile @Nullable LeaseQuestions questions;
     private volatile Map<Integer, CommandBatcher<ChangeOutcome>> batchers = Map.of();
 
@@ -274,7 +274,7 @@ public final class RegistryService implements Registry, AutoCloseable {
     /// before there was a rule must give the same state.
     private void registerInNew(Registration registration, Consumer<ChangeOutcome> done) {
         String namespace = registration.key().namespace();
-        if (!NamespaceName.isGood(namespace)) {
+        if (!NamespaceName.isValid(namespace)) {
             done.accept(new Refused(Reason.INVALID, "A namespace has " + NamespaceName.RULE + "."));
         } else if (!newcomers.enter(namespace, views::used)) {
             done.accept(
@@ -501,7 +501,7 @@ public final class RegistryService implements Registry, AutoCloseable {
     /// Ends the watch over leases. The raft groups are closed by whoever opened them.
     @Override
     public void close() {
-        running.forEach(Threads.Running::close);
+        running.forEach(Threads.Handle::close);
         pushThread.close();
     }
 }

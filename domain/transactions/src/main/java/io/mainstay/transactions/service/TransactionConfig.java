@@ -85,7 +85,7 @@ public record TransactionConfig(Terms usual, int keep, long keepMs, long openByt
                         0,
                         0,
                         new TreeMap<>()),
-                values.smallNumber("transactions.keep"),
+                values.intValue("transactions.keep"),
                 values.number("transactions.keep-ms"),
                 Runtime.getRuntime().maxMemory() / 16);
     }

@@ -1,7 +1,7 @@
 package io.mainstay.transactions.service;
 
-import io.mainstay.common.Meters;
-import io.mainstay.common.Meters.Figure;
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -30,7 +30,7 @@ public final class TransactionDomain implements Domain {
     private final DomainContext context;
     private final TransactionService transactions;
     private final LockService locks;
-    private Threads.@Nullable Running tidying;
+    private Threads.@Nullable Handle tidying;
 
     private TransactionDomain(DomainContext context) {
         this.context = context;
@@ -81,9 +81,9 @@ public final class TransactionDomain implements Domain {
     @Override
     public void start(RaftGroups groups) {
         transactions.start(groups);
-        context.services().offer(Transactions.class, transactions);
+        context.services().register(Transactions.class, transactions);
         locks.start(groups);
-        context.services().offer(RowLocks.class, locks);
+        context.services().register(RowLocks.class, locks);
         transactions.jobs().start(groups);
         transactions.topics().start(groups);
         transactions.findings().start(groups);
@@ -105,26 +105,26 @@ public final class TransactionDomain implements Domain {
     }
 
     @Override
-    public void measure(Meters meters) {
+    public void measure(MetricRegistry meters) {
         gauge(meters, "open", "Global transactions that have not ended.", Totals::open);
         gauge(meters, "held.up", "Open ones with a call that had no result.", Totals::heldUp);
         gauge(meters, "parked", "Open ones that wait for an operator.", Totals::parked);
         meters.gauge(
-                Figure.of("mainstay.transactions.oldest", "Age of the oldest open one.")
-                        .in("seconds"),
+                Metric.of("mainstay.transactions.oldest", "Age of the oldest open one.")
+                        .withUnit("seconds"),
                 () -> transactions.totals().oldestMs() / 1e3);
         meters.gauge(
-                Figure.of(
+                Metric.of(
                         "mainstay.transactions.differences",
                         "Where services do not agree with the log, by their last reports; at most 50 of each service."),
                 () -> transactions.discrepancies().size());
         meters.gauge(
-                Figure.of("mainstay.transactions.rows", "Rows that global transactions hold."),
+                Metric.of("mainstay.transactions.rows", "Rows that global transactions hold."),
                 locks::held);
         for (String end : List.of("succeeded", "failed")) {
             meters.counter(
-                    Figure.of("mainstay.transactions.ended", "Global transactions that ended.")
-                            .with("end", end),
+                    Metric.of("mainstay.transactions.ended", "Global transactions that ended.")
+                            .withLabel("end", end),
                     () ->
                             end.equals("failed")
                                     ? transactions.totals().failed()
@@ -132,8 +132,8 @@ public final class TransactionDomain implements Domain {
         }
         for (String result : List.of("answered", "none")) {
             meters.counter(
-                    Figure.of("mainstay.transactions.calls", "Calls to branches, by their result.")
-                            .with("result", result),
+                    Metric.of("mainstay.transactions.calls", "Calls to branches, by their result.")
+                            .withLabel("result", result),
                     () ->
                             result.equals("none")
                                     ? transactions.totals().unanswered()
@@ -142,9 +142,9 @@ public final class TransactionDomain implements Domain {
     }
 
     private void gauge(
-            Meters meters, String name, String description, ToLongFunction<Totals> value) {
+            MetricRegistry meters, String name, String description, ToLongFunction<Totals> value) {
         meters.gauge(
-                Figure.of("mainstay.transactions." + name, description),
+                Metric.of("mainstay.transactions." + name, description),
                 () -> value.applyAsLong(transactions.totals()));
     }
 

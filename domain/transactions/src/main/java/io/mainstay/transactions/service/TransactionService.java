@@ -77,7 +77,7 @@ public final class TransactionService implements Transactions, AutoCloseable {
     private final Map<Integer, TransactionGroup> groups = new ConcurrentSkipListMap<>();
     private final Waiting waiting;
     private final Counts counts;
-    private final List<Threads.Running> running = new ArrayList<>();
+    private final List<Threads.Handle> running = new ArrayList<>();
     private final Home home;
     private final JobService jobs = new JobService(this);
     private final TopicService topics = new TopicService(callers);
@@ -525,6 +525,6 @@ public final class TransactionService implements Transactions, AutoCloseable {
     /// Ends its threads. Calls that are under way are made again after the next start.
     @Override
     public void close() {
-        running.forEach(Threads.Running::close);
+        running.forEach(Threads.Handle::close);
     }
 }

@@ -1,6 +1,6 @@
 package io.mainstay.head.amqp;
 
-import io.mainstay.common.Fences;
+import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
@@ -41,7 +41,7 @@ public final class AmqpHead implements Head {
                 authenticator,
                 platform,
                 PublishAlarm.never(),
-                Fences.NONE,
+                FencingTokenValidator.NONE,
                 HeldMessages.NONE);
     }
 
@@ -54,7 +54,7 @@ public final class AmqpHead implements Head {
             Authenticator authenticator,
             Platform platform,
             PublishAlarm alarm,
-            Fences fences,
+            FencingTokenValidator fences,
             HeldMessages held)
             throws PortUnavailableException {
         // Beats and the handshake's own time see to silent sockets.

@@ -1,8 +1,8 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.access.api.Access;
-import io.mainstay.common.Fences;
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.FencingTokenValidator;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -96,10 +96,10 @@ public final class AmqpHeadFactory implements HeadFactory {
     }
 
     @Override
-    public List<Objection> check(SettingValues values) {
+    public List<SettingViolation> check(SettingValues values) {
         return values.path(CLIENT_CA).isPresent() && values.path("tls.certificate").isEmpty()
                 ? List.of(
-                        new Objection(
+                        new SettingViolation(
                                 CLIENT_CA,
                                 "amqps.client-ca is set, but TLS is off: set tls.certificate and tls.key"))
                 : List.of();
@@ -120,9 +120,9 @@ public final class AmqpHeadFactory implements HeadFactory {
                         context.host(),
                         PLAIN.port(values),
                         tls(context),
-                        values.smallNumber("amqp.message-max-bytes"),
-                        values.smallNumber("amqp.max-connections"),
-                        values.smallNumber("amqp.channel-max"),
+                        values.intValue("amqp.message-max-bytes"),
+                        values.intValue("amqp.max-connections"),
+                        values.intValue("amqp.channel-max"),
                         values.number("amqp.transaction-max-bytes"),
                         Set.copyOf(values.list("amqp.loopback-users")),
                         context.node().id()),
@@ -130,7 +130,7 @@ public final class AmqpHeadFactory implements HeadFactory {
                 context.authenticator(),
                 context.platform(),
                 context.services().get(PublishAlarm.class),
-                context.services().find(Fences.class).orElse(Fences.NONE),
+                context.services().find(FencingTokenValidator.class).orElse(FencingTokenValidator.NONE),
                 context.services().find(HeldMessages.class).orElse(HeldMessages.NONE));
     }
 

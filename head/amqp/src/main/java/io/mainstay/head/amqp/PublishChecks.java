@@ -68,7 +68,7 @@ final class PublishChecks {
         if (!channel.connection()
                 .shared()
                 .fences()
-                .holds(lock, Long.parseLong(text.substring(colon + 1)))) {
+                .isHeld(lock, Long.parseLong(text.substring(colon + 1)))) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
                     "lock '%s' is no longer held with token %s"

@@ -1,6 +1,6 @@
 package io.mainstay.head.amqp;
 
-import io.mainstay.common.Fences;
+import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.messaging.api.HeldMessages;
 import io.mainstay.messaging.api.Messaging;
@@ -23,5 +23,5 @@ record Shared(
         DeliveriesInHand inHand,
         Quotas quotas,
         GoneClients gone,
-        Fences fences,
+        FencingTokenValidator fences,
         HeldMessages held) {}

@@ -3,7 +3,7 @@ package io.mainstay.head.amqp;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 
-import io.mainstay.common.Fences;
+import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.messaging.api.HeldMessages;
 import io.mainstay.messaging.api.PublishAlarm;
@@ -80,7 +80,7 @@ public final class AmqpFuzz {
                         new DeliveriesInHand(AmqpLimits.ALL_IN_HAND),
                         new Quotas(1),
                         new GoneClients(),
-                        Fences.NONE,
+                        FencingTokenValidator.NONE,
                         HeldMessages.NONE);
         AmqpConnection connection = new AmqpConnection(shared, false);
         LocalChannel channel = new LocalChannel();

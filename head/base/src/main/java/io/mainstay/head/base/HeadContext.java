@@ -1,7 +1,7 @@
 package io.mainstay.head.base;
 
-import io.mainstay.common.Meters;
-import io.mainstay.common.Services;
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.platform.Platform;
 
@@ -31,9 +31,9 @@ public record HeadContext(
         @Nullable TlsKeys tls,
         Platform platform,
         Authenticator authenticator,
-        Services services,
+        NodeServices services,
         Supplier<List<Endpoint>> endpoints,
-        Meters meters,
+        MetricRegistry meters,
         Consumer<AutoCloseable> parts) {
 
     /// @param id `node.id`

@@ -1,6 +1,6 @@
 package io.mainstay.head.base;
 
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 
@@ -23,7 +23,7 @@ public interface HeadFactory {
     }
 
     /// What is wrong with values that are right each for itself. Reads no files.
-    default List<Objection> check(SettingValues values) {
+    default List<SettingViolation> check(SettingValues values) {
         return List.of();
     }
 
@@ -44,8 +44,8 @@ public interface HeadFactory {
                 && ports().stream()
                         .noneMatch(
                                 port ->
-                                        values.isGiven(port.id() + ".port")
-                                                || values.isGiven(port.id() + ".enabled"));
+                                        values.isExplicitlySet(port.id() + ".port")
+                                                || values.isExplicitlySet(port.id() + ".enabled"));
     }
 
     /// Whether its clients need topics or transactions: where the node has no copy of those the head does not listen.

@@ -36,7 +36,7 @@ public record HeadPort(String id, int usualPort, String speaks, boolean tlsOnly)
 
     /// 0: a free one.
     public int port(SettingValues values) {
-        return values.smallNumber(id + ".port");
+        return values.intValue(id + ".port");
     }
 
     /// Whether it is turned on, and there is a certificate if it needs one.

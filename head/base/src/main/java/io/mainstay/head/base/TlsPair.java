@@ -169,7 +169,7 @@ public record TlsPair(List<X509Certificate> chain, PrivateKey key) {
     private static byte[] read(String key, Path file) throws Unusable {
         try {
             OperatorFile found = new OperatorFile(file);
-            if (found.isFolder()) {
+            if (found.isDirectory()) {
                 throw new Unusable(key, file, "is a directory");
             }
             return found.read(MAX_BYTES);

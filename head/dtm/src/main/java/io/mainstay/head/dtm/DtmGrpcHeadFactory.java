@@ -77,7 +77,7 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
                         new Decisions(transactions, rights),
                         new TopicCalls(transactions.topics(), rights),
                         context.authenticator(),
-                        context.settings().smallNumber(WebServerConfig.BODY_MAX_BYTES.key()));
+                        context.settings().intValue(WebServerConfig.BODY_MAX_BYTES.key()));
         try {
             HttpServer server =
                     context.services()

@@ -73,7 +73,7 @@ public final class DtmHeadFactory implements HeadFactory {
         BranchCaller messages = untilStop(context, queues);
         transactions.serve(QueueAddress.SCHEME, messages);
         transactions.serve(QueueAddress.MESSAGE_SCHEME, messages);
-        context.services().offer(HeldMessages.class, new HeldBranches(transactions));
+        context.services().register(HeldMessages.class, new HeldBranches(transactions));
     }
 
     /// Parts are closed in reverse order, so the result is closed before `caller`.

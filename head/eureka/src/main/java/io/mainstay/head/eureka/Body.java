@@ -60,7 +60,7 @@ final class Body {
         return switch (Gzip.unpackTrusted(from.getBytes(), size)) {
             case Gzip.Unpacked unpacked -> Buffer.buffer(unpacked.bytes());
             case Gzip.TooLarge _, Gzip.Broken _ ->
-                    throw new Check.BrokenAssumption("a body that was packed here is broken");
+                    throw new Check.InvariantViolation("a body that was packed here is broken");
         };
     }
 }

@@ -8,7 +8,7 @@ import io.mainstay.head.web.Answers;
 import io.mainstay.head.web.AuthGate;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads.Running;
+import io.mainstay.platform.Threads.Handle;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 
@@ -25,9 +25,9 @@ public final class EurekaHead implements Head {
 
     private final WebServer server;
     private final Endpoint endpoint;
-    private final Running sweep;
+    private final Handle sweep;
 
-    private EurekaHead(WebServer server, Endpoint endpoint, Running sweep) {
+    private EurekaHead(WebServer server, Endpoint endpoint, Handle sweep) {
         this.server = server;
         this.endpoint = endpoint;
         this.sweep = sweep;
@@ -55,7 +55,7 @@ public final class EurekaHead implements Head {
                         reads,
                         changes);
         WebServer server = WebServer.start(vertx, config.web(), calls);
-        Running sweep = platform.threads().every("eureka-forms", SWEEP, caches::dropUnread);
+        Handle sweep = platform.threads().every("eureka-forms", SWEEP, caches::dropUnread);
         return new EurekaHead(server, config.web().endpoint(server.port()), sweep);
     }
 

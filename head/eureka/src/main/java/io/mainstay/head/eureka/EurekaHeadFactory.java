@@ -53,8 +53,8 @@ public final class EurekaHeadFactory implements HeadFactory {
         }
         context.parts().accept(peers);
         InstanceAnnouncer.offer(context.services());
-        context.services().offer(EurekaPeers.class, peers);
-        context.services().offer(Registry.class, peers.outward());
+        context.services().register(EurekaPeers.class, peers);
+        context.services().register(Registry.class, peers.outward());
     }
 
     @Override

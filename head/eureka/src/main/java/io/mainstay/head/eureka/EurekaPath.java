@@ -84,7 +84,7 @@ record EurekaPath(String namespace, Call call, String app, String id) {
 
     private static String namespace(String raw) throws BadInputException {
         String name = PercentCoding.segment(raw);
-        if (!NamespaceName.isGood(name)) {
+        if (!NamespaceName.isValid(name)) {
             throw new BadInputException("A namespace has " + NamespaceName.RULE + ".");
         }
         return name;

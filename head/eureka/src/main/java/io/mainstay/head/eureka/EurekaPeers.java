@@ -1,7 +1,7 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads.Running;
+import io.mainstay.platform.Threads.Handle;
 import io.mainstay.registry.api.Registry;
 import io.vertx.core.Vertx;
 
@@ -24,7 +24,7 @@ public final class EurekaPeers implements AutoCloseable {
     private final Registry inward;
     private final List<Peer> peers = new ArrayList<>();
 
-    private record Peer(PeerLink link, Running turns, PeerClient client) {}
+    private record Peer(PeerLink link, Handle turns, PeerClient client) {}
 
     private EurekaPeers(Registry outward, Registry inward) {
         this.outward = outward;
@@ -61,7 +61,7 @@ public final class EurekaPeers implements AutoCloseable {
             PeerClient client = new PeerClient(vertx, url);
             PeerLink link =
                     new PeerLink(url, platform, bridge.inward, namespace, client, outboxes.get(i));
-            Running turns = platform.threads().every("eureka-peer-" + i, TURN, link::turn);
+            Handle turns = platform.threads().every("eureka-peer-" + i, TURN, link::turn);
             bridge.peers.add(new Peer(link, turns, client));
         }
         return bridge;

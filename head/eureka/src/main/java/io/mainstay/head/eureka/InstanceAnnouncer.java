@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.common.Services;
+import io.mainstay.common.NodeServices;
 import io.mainstay.head.base.Announcer;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.Instance;
@@ -34,8 +34,8 @@ final class InstanceAnnouncer implements Announcer {
 
     private volatile boolean hasWarned;
 
-    static void offer(Services services) {
-        services.offer(
+    static void offer(NodeServices services) {
+        services.register(
                 InRegistry.class,
                 (service, host, port) ->
                         new InstanceAnnouncer(services.get(Registry.class), service, host, port));

@@ -82,8 +82,8 @@ final class Certificates implements Mapping<String, SslContext> {
         for (TlsKeys keys : files) {
             String stamp =
                     authorities
-                            + new OperatorFile(keys.certificate()).stamp()
-                            + new OperatorFile(keys.key()).stamp();
+                            + new OperatorFile(keys.certificate()).changeStamp()
+                            + new OperatorFile(keys.key()).changeStamp();
             Entry known = entries.get(keys);
             if (known == null || !known.stamp.equals(stamp)) {
                 entries.put(keys, read(keys, stamp, known));
@@ -97,7 +97,7 @@ final class Certificates implements Mapping<String, SslContext> {
     }
 
     private static String stamp(@Nullable Path file) {
-        return file == null ? "" : new OperatorFile(file).stamp();
+        return file == null ? "" : new OperatorFile(file).changeStamp();
     }
 
     private List<TlsKeys> files() {
@@ -107,7 +107,7 @@ final class Certificates implements Mapping<String, SslContext> {
         }
         if (folder != null) {
             try {
-                for (OperatorFile file : new OperatorFile(folder).inside()) {
+                for (OperatorFile file : new OperatorFile(folder).list()) {
                     // Kubernetes keeps older versions in folders with a dot.
                     if (!name(file).startsWith(".")) {
                         add(file, files);
@@ -128,18 +128,18 @@ final class Certificates implements Mapping<String, SslContext> {
 
     private static void add(OperatorFile file, List<TlsKeys> files) {
         String name = name(file);
-        if (file.isFolder()) {
+        if (file.isDirectory()) {
             OperatorFile within = new OperatorFile(file.path().resolve(name));
             FOLDERS.forEach(
                     (certificate, key) ->
-                            add(within.beside(certificate), within.beside(key), files));
+                            add(within.sibling(certificate), within.sibling(key), files));
         } else if (name.endsWith(".crt") || name.endsWith(".pem")) {
-            add(file, file.beside(name.substring(0, name.length() - 4) + ".key"), files);
+            add(file, file.sibling(name.substring(0, name.length() - 4) + ".key"), files);
         }
     }
 
     private static void add(OperatorFile certificate, OperatorFile key, List<TlsKeys> files) {
-        if (!certificate.stamp().isEmpty() && !key.stamp().isEmpty()) {
+        if (!certificate.changeStamp().isEmpty() && !key.changeStamp().isEmpty()) {
             files.add(new TlsKeys(certificate.path(), key.path()));
         }
     }

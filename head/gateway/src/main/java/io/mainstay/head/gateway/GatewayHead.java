@@ -19,7 +19,7 @@ import io.mainstay.head.gateway.upstream.Upstreams;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
-import io.mainstay.platform.Threads.Running;
+import io.mainstay.platform.Threads.Handle;
 import io.mainstay.registry.api.Registry;
 
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ final class GatewayHead implements Head {
     private final List<Endpoint> endpoints = new CopyOnWriteArrayList<>();
     private final Certificates certificates;
     private final ServiceTls services;
-    private final Running watch;
+    private final Handle watch;
     private boolean closed;
 
     private GatewayHead(HeadContext context, int mostClients) {

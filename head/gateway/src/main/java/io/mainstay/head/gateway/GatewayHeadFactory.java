@@ -1,6 +1,6 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.common.Meters.Figure;
+import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.route.Route;
@@ -107,7 +107,7 @@ public final class GatewayHeadFactory implements HeadFactory {
     @Override
     public Head start(HeadContext context) throws IOException {
         GatewayHead head =
-                GatewayHead.start(context, context.settings().smallNumber(CLIENTS.key()));
+                GatewayHead.start(context, context.settings().intValue(CLIENTS.key()));
         measure(context, head);
         return head;
     }
@@ -116,30 +116,30 @@ public final class GatewayHeadFactory implements HeadFactory {
         Gateway gateway = context.services().get(Gateway.class);
         context.meters()
                 .gauge(
-                        Figure.of("mainstay.gateway.clients", "connections of clients"),
+                        Metric.of("mainstay.gateway.clients", "connections of clients"),
                         head::clients);
         context.meters()
                 .gauge(
-                        Figure.of("mainstay.gateway.running", "requests under way"),
+                        Metric.of("mainstay.gateway.running", "requests under way"),
                         () -> sum(gateway, route -> route.figures().running()));
         for (int first = 1; first <= 5; first++) {
             int digit = first;
             context.meters()
                     .counter(
-                            Figure.of(
+                            Metric.of(
                                             "mainstay.gateway.requests",
                                             "requests by the status of their answers")
-                                    .with("status", digit + "xx"),
+                                    .withLabel("status", digit + "xx"),
                             () -> sum(gateway, route -> route.figures().answers(digit)));
         }
         context.meters()
                 .counter(
-                        Figure.of("mainstay.gateway.request.time", "time of all requests together")
-                                .in("seconds"),
+                        Metric.of("mainstay.gateway.request.time", "time of all requests together")
+                                .withUnit("seconds"),
                         () -> sum(gateway, route -> route.figures().seconds()));
         context.meters()
                 .counter(
-                        Figure.of("mainstay.gateway.retries", "requests that were sent once more"),
+                        Metric.of("mainstay.gateway.retries", "requests that were sent once more"),
                         () -> sum(gateway, route -> route.figures().retries()));
     }
 

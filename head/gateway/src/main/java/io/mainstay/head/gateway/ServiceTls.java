@@ -74,13 +74,13 @@ final class ServiceTls {
     }
 
     private String stamp(String certificate) {
-        String stamp = authorities == null ? "" : new OperatorFile(authorities).stamp();
+        String stamp = authorities == null ? "" : new OperatorFile(authorities).changeStamp();
         TlsKeys files = certificate.isEmpty() ? null : files(certificate);
         return files == null
                 ? stamp
                 : stamp
-                        + new OperatorFile(files.certificate()).stamp()
-                        + new OperatorFile(files.key()).stamp();
+                        + new OperatorFile(files.certificate()).changeStamp()
+                        + new OperatorFile(files.key()).changeStamp();
     }
 
     private @Nullable TlsKeys files(String certificate) {

@@ -21,7 +21,7 @@ record Greeting(String clientId, String shown, String namespace, SessionTerms te
                 hello.getNamespace().isEmpty()
                         ? InstanceKey.DEFAULT_NAMESPACE
                         : hello.getNamespace();
-        if (!NamespaceName.isGood(namespace)) {
+        if (!NamespaceName.isValid(namespace)) {
             throw new RefusedException(
                     Status.INVALID_ARGUMENT, "A namespace has " + NamespaceName.RULE + ".");
         }

@@ -12,7 +12,7 @@ import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads.Running;
+import io.mainstay.platform.Threads.Handle;
 import io.mainstay.registry.api.Registry;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.session.Sessions;
@@ -61,10 +61,10 @@ public final class GrpcHead implements Head {
 
     private final GrpcHeadConfig config;
     private final Server server;
-    private final Running ticker;
+    private final Handle ticker;
     private final OpenStreams open;
 
-    private GrpcHead(GrpcHeadConfig config, Server server, Running ticker, OpenStreams open) {
+    private GrpcHead(GrpcHeadConfig config, Server server, Handle ticker, OpenStreams open) {
         this.config = config;
         this.server = server;
         this.ticker = ticker;
@@ -128,7 +128,7 @@ public final class GrpcHead implements Head {
         } catch (IOException taken) {
             throw unavailable(config, taken.getCause() == null ? taken : taken.getCause());
         }
-        Running ticker =
+        Handle ticker =
                 platform.threads()
                         .every(
                                 "mainstay-sessions",

@@ -1,7 +1,7 @@
 package io.mainstay.head.grpc;
 
 import io.mainstay.access.api.Port;
-import io.mainstay.common.Meters.Figure;
+import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
@@ -55,7 +55,7 @@ public final class GrpcHeadFactory implements HeadFactory {
                         PortAuthenticator.of(context, Port.GRPC),
                         context.platform());
         context.meters()
-                .gauge(Figure.of("mainstay.push.streams", "streams that are open"), head::streams);
+                .gauge(Metric.of("mainstay.push.streams", "streams that are open"), head::streams);
         return head;
     }
 }

@@ -1,7 +1,7 @@
 package io.mainstay.head.http;
 
 import io.mainstay.access.api.Access;
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -57,12 +57,12 @@ public final class HttpHeadFactory implements HeadFactory {
     }
 
     @Override
-    public List<Objection> check(SettingValues values) {
+    public List<SettingViolation> check(SettingValues values) {
         try {
             publicUrl(values);
             return List.of();
         } catch (IllegalArgumentException unusable) {
-            return List.of(new Objection(PUBLIC_URL, PUBLIC_URL + ": " + unusable.getMessage()));
+            return List.of(new SettingViolation(PUBLIC_URL, PUBLIC_URL + ": " + unusable.getMessage()));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -76,7 +76,7 @@ public final class KafkaHeadFactory implements HeadFactory {
     }
 
     @Override
-    public List<Objection> check(SettingValues values) {
+    public List<SettingViolation> check(SettingValues values) {
         TlsKeys nodeKeys =
                 values.path("tls.certificate")
                         .map(file -> new TlsKeys(file, values.path("tls.key").orElse(file)))
@@ -112,10 +112,10 @@ public final class KafkaHeadFactory implements HeadFactory {
                         context.node().cluster(),
                         new ListenerSettings(values, context.host(), context.tls()).listeners(),
                         values.isOn("kafka.create-topics"),
-                        values.smallNumber("kafka.partitions"),
-                        values.smallNumber("kafka.max-connections"),
-                        values.smallNumber("kafka.request-max-bytes"),
-                        values.smallNumber("kafka.transaction-max-timeout-ms"));
+                        values.intValue("kafka.partitions"),
+                        values.intValue("kafka.max-connections"),
+                        values.intValue("kafka.request-max-bytes"),
+                        values.intValue("kafka.transaction-max-timeout-ms"));
         return KafkaHead.start(context, config);
     }
 }

@@ -3,7 +3,7 @@ package io.mainstay.head.kafka;
 import static io.mainstay.head.kafka.KafkaHeadFactory.PLAIN;
 import static io.mainstay.head.kafka.KafkaHeadFactory.TLS;
 
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -40,7 +40,7 @@ final class ListenerSettings {
     private final SettingValues values;
     private final String bind;
     private final @Nullable TlsKeys nodeKeys;
-    private final List<Objection> objections = new ArrayList<>();
+    private final List<SettingViolation> objections = new ArrayList<>();
     private final List<Listener> listeners = new ArrayList<>();
 
     /// By upper-case listener name; entries are removed as listeners use them.
@@ -100,7 +100,7 @@ final class ListenerSettings {
         return List.copyOf(listeners);
     }
 
-    List<Objection> objections() {
+    List<SettingViolation> objections() {
         return List.copyOf(objections);
     }
 
@@ -249,6 +249,6 @@ final class ListenerSettings {
     }
 
     private void reject(String key, String message, Object... arguments) {
-        objections.add(new Objection(key, key + " " + message.formatted(arguments)));
+        objections.add(new SettingViolation(key, key + " " + message.formatted(arguments)));
     }
 }

@@ -2,7 +2,7 @@ package io.mainstay.head.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.head.base.TlsKeys;
@@ -38,7 +38,7 @@ class ListenerSettingsTest {
     }
 
     private static List<String> rejectedKeys(String... given) {
-        return read(given).objections().stream().map(Objection::key).toList();
+        return read(given).objections().stream().map(SettingViolation::key).toList();
     }
 
     @Test

@@ -51,9 +51,9 @@ public final class RabbitHeadFactory implements HeadFactory {
     @Override
     public void prepare(HeadContext context) {
         RabbitHeadConfig config = config(context);
-        context.services().offer(RabbitHeadConfig.class, config);
+        context.services().register(RabbitHeadConfig.class, config);
         context.services()
-                .offer(
+                .register(
                         Definitions.class,
                         RabbitDefinitions.of(
                                 config,
@@ -84,8 +84,8 @@ public final class RabbitHeadFactory implements HeadFactory {
                 context.node().cluster(),
                 RABBIT_VERSION,
                 context.node().version(),
-                context.settings().smallNumber("amqp.message-max-bytes"),
-                context.settings().smallNumber("amqp.consumer-timeout-ms"),
+                context.settings().intValue("amqp.message-max-bytes"),
+                context.settings().intValue("amqp.consumer-timeout-ms"),
                 context.services().get(PublishAlarm.class)::now,
                 () -> facts(context, startedMs));
     }
@@ -104,7 +104,7 @@ public final class RabbitHeadFactory implements HeadFactory {
                 node.ready(),
                 listeners(context),
                 node.process(),
-                context.settings().smallNumber("amqp.max-connections"),
+                context.settings().intValue("amqp.max-connections"),
                 certificate(context.tls(), node.certificateEnd()),
                 node.peerAlarms());
     }

@@ -1,6 +1,6 @@
 package io.mainstay.head.seata;
 
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.head.base.Announcer;
@@ -53,7 +53,7 @@ public final class SeataHeadFactory implements HeadFactory {
     }
 
     @Override
-    public List<Objection> check(SettingValues values) {
+    public List<SettingViolation> check(SettingValues values) {
         return SeataSettings.check(values);
     }
 
@@ -86,7 +86,7 @@ public final class SeataHeadFactory implements HeadFactory {
                 new TcpServer<>(
                         "seata",
                         new TcpLimits(
-                                settings.smallNumber(SeataSettings.MAX_CONNECTIONS), SILENCE));
+                                settings.intValue(SeataSettings.MAX_CONNECTIONS), SILENCE));
         try {
             Endpoint endpoint =
                     server.listen(
@@ -104,7 +104,7 @@ public final class SeataHeadFactory implements HeadFactory {
                             resources,
                             transactions,
                             clock,
-                            settings.smallNumber(SeataSettings.UNDO_LOG_DAYS),
+                            settings.intValue(SeataSettings.UNDO_LOG_DAYS),
                             interval);
             Duration tick = interval.compareTo(CLEAN_TICK) < 0 ? interval : CLEAN_TICK;
             stops.add(

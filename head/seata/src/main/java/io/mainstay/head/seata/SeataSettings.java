@@ -1,6 +1,6 @@
 package io.mainstay.head.seata;
 
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -62,8 +62,8 @@ final class SeataSettings {
 
     private SeataSettings() {}
 
-    static List<Objection> check(SettingValues values) {
-        List<Objection> found = new ArrayList<>();
+    static List<SettingViolation> check(SettingValues values) {
+        List<SettingViolation> found = new ArrayList<>();
         String advertised = values.text(ADVERTISED_HOST);
         if (!advertised.isEmpty() && NodeAddress.parse(advertised) == null) {
             found.add(
@@ -82,8 +82,8 @@ final class SeataSettings {
         return found;
     }
 
-    private static Objection invalid(SettingValues values, String key, String allowed) {
-        return new Objection(
+    private static SettingViolation invalid(SettingValues values, String key, String allowed) {
+        return new SettingViolation(
                 key, "%s is '%s', allowed: %s".formatted(key, values.text(key), allowed));
     }
 }

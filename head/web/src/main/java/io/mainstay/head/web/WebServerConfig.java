@@ -48,7 +48,7 @@ public record WebServerConfig(
 
     /// One of a node's ports, with the node's limit of bodies.
     public static WebServerConfig of(HeadContext context, HeadPort port) {
-        return of(context, port, context.settings().smallNumber(BODY_MAX_BYTES.key()));
+        return of(context, port, context.settings().intValue(BODY_MAX_BYTES.key()));
     }
 
     /// One of a node's ports, with a limit of its own.

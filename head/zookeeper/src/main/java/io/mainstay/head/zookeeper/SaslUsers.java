@@ -1,6 +1,6 @@
 package io.mainstay.head.zookeeper;
 
-import io.mainstay.platform.GivenFile;
+import io.mainstay.platform.ConfigTextFile;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ record SaslUsers(Map<String, String> passwords) {
     static SaslUsers read(Path file) throws IOException {
         Map<String, String> passwords = new HashMap<>();
         int number = 0;
-        for (String line : GivenFile.text(file).lines().toList()) {
+        for (String line : ConfigTextFile.read(file).lines().toList()) {
             number++;
             int colon = line.indexOf(':');
             if (line.isBlank() || line.startsWith("#")) {

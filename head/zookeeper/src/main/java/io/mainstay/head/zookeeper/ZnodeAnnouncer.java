@@ -1,6 +1,6 @@
 package io.mainstay.head.zookeeper;
 
-import io.mainstay.common.Services;
+import io.mainstay.common.NodeServices;
 import io.mainstay.coordination.api.Change;
 import io.mainstay.coordination.api.ChangeResult;
 import io.mainstay.coordination.api.Coordination;
@@ -38,8 +38,8 @@ final class ZnodeAnnouncer implements Announcer {
     private volatile boolean hasCreated;
     private volatile boolean hasWarned;
 
-    static void offer(Services services) {
-        services.offer(
+    static void offer(NodeServices services) {
+        services.register(
                 InZnodeTree.class,
                 path -> new ZnodeAnnouncer(services.get(Coordination.class), path));
     }

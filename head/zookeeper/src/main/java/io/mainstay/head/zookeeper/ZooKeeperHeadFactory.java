@@ -2,7 +2,7 @@ package io.mainstay.head.zookeeper;
 
 import io.mainstay.access.api.Port;
 import io.mainstay.common.Check;
-import io.mainstay.common.setting.Objection;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -123,13 +123,13 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     }
 
     @Override
-    public List<Objection> check(SettingValues values) {
-        List<Objection> objections = new ArrayList<>();
+    public List<SettingViolation> check(SettingValues values) {
+        List<SettingViolation> objections = new ArrayList<>();
         for (String key : List.of(TREE_PORTS, TLS_TREE_PORTS)) {
             try {
                 treePorts(values, key);
             } catch (IllegalArgumentException unusable) {
-                objections.add(new Objection(key, key + " " + unusable.getMessage()));
+                objections.add(new SettingViolation(key, key + " " + unusable.getMessage()));
             }
         }
         return objections;
@@ -166,13 +166,13 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
         Path saslFile = values.path(SASL_USERS).orElse(null);
         SaslUsers saslUsers = saslFile == null ? SaslUsers.NOBODY : SaslUsers.read(saslFile);
         ZooKeeperHead usual = head(context, trees, Trees.USUAL, saslUsers);
-        context.services().offer(ServerCommands.class, new AdminCommands(usual.words().figures()));
+        context.services().register(ServerCommands.class, new AdminCommands(usual.words().figures()));
         // A client that is silent for longer than any session has none.
         Duration idle = Duration.ofMillis(2L * usual.coordination().limits().maxSessionMs());
         TcpServer<ZooKeeperConnection> server =
                 new TcpServer<>(
                         "zookeeper",
-                        new TcpLimits(values.smallNumber(MAX_CONNECTIONS), idle),
+                        new TcpLimits(values.intValue(MAX_CONNECTIONS), idle),
                         true);
         List<Endpoint> endpoints = new ArrayList<>();
         List<ZooKeeperHead> all = new ArrayList<>(List.of(usual));
@@ -236,7 +236,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
             HeadContext context, Trees trees, int number, SaslUsers saslUsers) {
         SettingValues values = context.settings();
         Coordination coordination = Check.present(trees.tree(number), "no tree %d", number);
-        Clients clients = new Clients(values.smallNumber(MAX_OF_ADDRESS));
+        Clients clients = new Clients(values.intValue(MAX_OF_ADDRESS));
         coordination.onSessionEnd(clients::ended);
         TreeQuorums quorums = context.services().get(TreeQuorums.class);
         return new ZooKeeperHead(
@@ -290,7 +290,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     }
 
     private record Listening(
-            TcpServer<ZooKeeperConnection> server, List<Endpoint> endpoints, Threads.Running looks)
+            TcpServer<ZooKeeperConnection> server, List<Endpoint> endpoints, Threads.Handle looks)
             implements Head {
 
         @Override

@@ -148,7 +148,7 @@ final class AskCodec {
                             in.number(),
                             NumberedEnum.of(Durability.class, in.integer()),
                             in.slice());
-            default -> throw new Check.BrokenAssumption("a question of kind " + kind);
+            default -> throw new Check.InvariantViolation("a question of kind " + kind);
         };
     }
 

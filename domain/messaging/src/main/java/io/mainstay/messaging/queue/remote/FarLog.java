@@ -86,7 +86,7 @@ final class FarLog implements CommandLog, FarLine.Hearer {
 
     @Override
     public void proposeFreeing(Proposal proposal) {
-        throw new Check.BrokenAssumption(
+        throw new Check.InvariantViolation(
                 "only its leader decides for itself in raft group " + line.group);
     }
 

@@ -342,7 +342,7 @@ final class FarSession implements LeaderSession, FarLine.Hearer, MovingConsumer.
             case Tell.TimedOut(long number, long sequence, long timeoutMs) ->
                     to(number, consumer -> consumer.timedOut(sequence, timeoutMs));
             case Tell.Away _, Tell.Proposed _, Tell.Answer _ ->
-                    throw new Check.BrokenAssumption("a session is told " + tell);
+                    throw new Check.InvariantViolation("a session is told " + tell);
         }
     }
 

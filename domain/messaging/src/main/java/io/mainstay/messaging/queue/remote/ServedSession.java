@@ -118,9 +118,9 @@ final class ServedSession {
 
     void asked(Ask ask) {
         switch (ask) {
-            case Ask.Open open -> throw new Check.BrokenAssumption("opened twice");
+            case Ask.Open open -> throw new Check.InvariantViolation("opened twice");
             case Ask.Leads _, Ask.AllReady _ ->
-                    throw new Check.BrokenAssumption("a session is asked " + ask);
+                    throw new Check.InvariantViolation("a session is asked " + ask);
             case Ask.Consume consume -> consume(consume);
             case Ask.Hold(long id, long[] ranges) -> {
                 QueueView queue = doors.queue(id);

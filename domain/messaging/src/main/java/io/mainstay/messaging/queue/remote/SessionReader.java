@@ -61,7 +61,7 @@ final class SessionReader extends FieldReader {
             case NEXT -> new StreamOffset.Next();
             case AT -> new StreamOffset.At(number());
             case SINCE -> new StreamOffset.Since(number());
-            default -> throw new Check.BrokenAssumption("stream offset " + kind);
+            default -> throw new Check.InvariantViolation("stream offset " + kind);
         };
     }
 

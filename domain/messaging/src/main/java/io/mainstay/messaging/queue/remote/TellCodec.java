@@ -127,7 +127,7 @@ final class TellCodec {
                     new Tell.Committed(
                             in.number(), NumberedEnum.of(CommitResult.class, in.integer()));
             case PROPOSED -> new Tell.Proposed(in.number(), outcome(in));
-            default -> throw new Check.BrokenAssumption("an answer of kind " + kind);
+            default -> throw new Check.InvariantViolation("an answer of kind " + kind);
         };
     }
 
@@ -151,7 +151,7 @@ final class TellCodec {
                     new Outcome.Refused(
                             NumberedEnum.of(Outcome.Reason.class, in.integer()), in.text());
             case UNKNOWN -> new Outcome.Unknown(in.text());
-            default -> throw new Check.BrokenAssumption("an outcome of kind " + kind);
+            default -> throw new Check.InvariantViolation("an outcome of kind " + kind);
         };
     }
 }

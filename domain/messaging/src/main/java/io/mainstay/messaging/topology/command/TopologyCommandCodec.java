@@ -274,7 +274,7 @@ public final class TopologyCommandCodec {
             case DELETE_VHOST_LIMIT -> new DeleteVhostLimit(in.text(), vhostLimit(in));
             case PUT_USER_LIMIT -> new PutUserLimit(in.text(), userLimit(in), in.number());
             case DELETE_USER_LIMIT -> new DeleteUserLimit(in.text(), userLimit(in));
-            default -> throw new Check.BrokenAssumption("topology command " + kind);
+            default -> throw new Check.InvariantViolation("topology command " + kind);
         };
     }
 }

@@ -92,7 +92,7 @@ public final class Policies {
                         case CLASSIC -> "classic_queues";
                         case QUORUM -> "quorum_queues";
                         case STREAM -> "streams";
-                        case DELAYED -> throw new Check.BrokenAssumption(NO_POLICY);
+                        case DELAYED -> throw new Check.InvariantViolation(NO_POLICY);
                     };
             String applyTo = policy.applyTo();
             return (applyTo.equals("all") || applyTo.equals("queues") || applyTo.equals(own))
@@ -108,7 +108,7 @@ public final class Policies {
                         !NOT_FOR_STREAM.contains(key)
                                 && !NOT_FOR_CLASSIC.contains(key)
                                 && !NOT_FOR_QUORUM.contains(key);
-                case DELAYED -> throw new Check.BrokenAssumption(NO_POLICY);
+                case DELAYED -> throw new Check.InvariantViolation(NO_POLICY);
             };
         }
     }

@@ -223,7 +223,7 @@ final class TopologySnapshot {
             case CLASSIC -> 0;
             case QUORUM -> 1;
             case STREAM -> 2;
-            case DELAYED -> throw new Check.BrokenAssumption("a delayed exchange keeps its queue");
+            case DELAYED -> throw new Check.InvariantViolation("a delayed exchange keeps its queue");
         };
     }
 
@@ -232,7 +232,7 @@ final class TopologySnapshot {
             case 0 -> QueueView.Type.CLASSIC;
             case 1 -> QueueView.Type.QUORUM;
             case 2 -> QueueView.Type.STREAM;
-            default -> throw new Check.BrokenAssumption("queue type " + number);
+            default -> throw new Check.InvariantViolation("queue type " + number);
         };
     }
 

@@ -39,7 +39,7 @@ class EarlyMessagesTest {
 
         @Override
         public LocalSession leader(int group, Executor executor) {
-            throw new Check.BrokenAssumption("nobody consumes here");
+            throw new Check.InvariantViolation("nobody consumes here");
         }
 
         @Override

@@ -4,4 +4,4 @@ package io.mainstay.common.setting;
 ///
 /// @param key the one to change; the origin of its value is told with the sentence
 /// @param sentence names key and value and says what is allowed
-public record Objection(String key, String sentence) {}
+public record SettingViolation(String key, String message) {}

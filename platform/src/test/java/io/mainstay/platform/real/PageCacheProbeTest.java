@@ -11,14 +11,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-class FilePagesTest {
+class PageCacheProbeTest {
 
     private static final int BYTES = 64 << 10;
 
     @TempDir Path directory;
 
     @Test
-    void whatWasJustWrittenIsInMemoryWhileTheFileHasIt() throws IOException {
+    void recentlyWrittenBytesAreCachedWhileTheyAreInTheFile() throws IOException {
         Disk.File file = new FileDisk(directory).open("segment", true);
         try (file) {
             file.write(ByteBuffer.allocate(BYTES), 0);

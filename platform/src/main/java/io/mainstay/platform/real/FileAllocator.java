@@ -14,15 +14,15 @@ import java.nio.file.Path;
 /// Takes space on a disk without writing it. The JDK cannot, so libc is called.
 ///
 /// Source: the manual of fallocate(2), "Allocating disk space".
-final class FileSpace {
+final class FileAllocator {
 
     private static final int O_RDWR = 2;
 
-    private FileSpace() {}
+    private FileAllocator() {}
 
     /// @param path of a file that is there
     /// @return false if this system or this disk cannot, or has no room for all: the file may have some then
-    static boolean take(Path path, long bytes) {
+    static boolean allocate(Path path, long bytes) {
         Linker linker = Linker.nativeLinker();
         if (linker.defaultLookup().find("fallocate").isEmpty()) {
             return false;
@@ -48,8 +48,8 @@ final class FileSpace {
                                     .invokeExact(descriptor, 0, 0L, bytes);
             int closed = (int) libc(linker, "close", JAVA_INT, JAVA_INT).invokeExact(descriptor);
             return result == 0 && closed == 0;
-        } catch (Throwable refused) {
-            throw new IllegalStateException("libc could not be called", refused);
+        } catch (Throwable failure) {
+            throw new IllegalStateException("libc could not be called", failure);
         }
     }
 

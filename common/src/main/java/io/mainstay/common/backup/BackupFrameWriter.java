@@ -6,28 +6,28 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /// Writes a backup. One thread; the stream stays the caller's.
-public final class FrameWriter {
+public final class BackupFrameWriter {
 
     private final OutputStream out;
     private final CRC32C crc = new CRC32C();
-    private boolean begun;
+    private boolean started;
 
-    public FrameWriter(OutputStream out) {
+    public BackupFrameWriter(OutputStream out) {
         this.out = out;
     }
 
     /// @param parts whose remaining bytes are the payload, one behind the other
-    public void write(Frame.Type type, ByteBuffer... parts) throws IOException {
-        if (!begun) {
-            begun = true;
-            add(ByteBuffer.wrap(Frame.firstLine()));
+    public void write(BackupFrame.Type type, ByteBuffer... parts) throws IOException {
+        if (!started) {
+            started = true;
+            add(ByteBuffer.wrap(BackupFrame.firstLine()));
         }
         int length = 0;
         for (ByteBuffer part : parts) {
             length += part.remaining();
         }
         add(
-                ByteBuffer.allocate(Frame.HEADER_BYTES)
+                ByteBuffer.allocate(BackupFrame.HEADER_BYTES)
                         .put((byte) type.number())
                         .putInt(length)
                         .flip());

@@ -9,17 +9,17 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /// Threads that do what may block, in the order in which it came: reads of the disk, as a rule. Who submits bounds what waits here.
-public final class Workers implements AutoCloseable {
+public final class WorkerPool implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
+    private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
 
     private final String name;
-    private final BlockingQueue<Runnable> work = new LinkedBlockingQueue<>();
-    private final List<Threads.Running> running = new ArrayList<>();
-    private volatile boolean ending;
+    private final BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
+    private final List<Threads.Handle> running = new ArrayList<>();
+    private volatile boolean closing;
 
     /// @param name of the threads, before their number
-    public Workers(Threads threads, String name, int count) {
+    public WorkerPool(Threads threads, String name, int count) {
         this.name = name;
         for (int i = 1; i <= count; i++) {
             running.add(threads.start(name + "-" + i, this::run));
@@ -27,13 +27,13 @@ public final class Workers implements AutoCloseable {
     }
 
     public void submit(Runnable task) {
-        work.add(task);
+        queue.add(task);
     }
 
     private void run() {
         try {
-            while (!ending) {
-                Runnable task = work.take();
+            while (!closing) {
+                Runnable task = queue.take();
                 try {
                     task.run();
                 } catch (RuntimeException e) {
@@ -48,8 +48,8 @@ public final class Workers implements AutoCloseable {
     /// Waits for the tasks that have begun; those that wait are dropped.
     @Override
     public void close() {
-        ending = true;
+        closing = true;
         running.forEach(worker -> submit(() -> {}));
-        running.forEach(Threads.Running::close);
+        running.forEach(Threads.Handle::close);
     }
 }

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /// Reads a backup and refuses whatever is not what was written. One thread; the stream stays the caller's.
-public final class FrameReader {
+public final class BackupFrameReader {
 
     /// A long frame that is not there must not cost its memory.
     private static final int STEP_BYTES = 1 << 20;
@@ -20,21 +20,21 @@ public final class FrameReader {
 
     /// @param name of the backup, for messages
     /// @throws IOException with a sentence for people if it is none, or one of a later release
-    public FrameReader(InputStream in, String name) throws IOException {
+    public BackupFrameReader(InputStream in, String name) throws IOException {
         this.in = in;
         this.name = name;
-        byte[] line = in.readNBytes(Frame.firstLine().length);
+        byte[] line = in.readNBytes(BackupFrame.firstLine().length);
         String text = new String(line, StandardCharsets.US_ASCII);
-        if (!text.startsWith(Frame.MAGIC)) {
+        if (!text.startsWith(BackupFrame.MAGIC)) {
             throw new IOException(name + " is no backup of Mainstay");
         }
-        if (!text.equals(new String(Frame.firstLine(), StandardCharsets.US_ASCII))) {
+        if (!text.equals(new String(BackupFrame.firstLine(), StandardCharsets.US_ASCII))) {
             throw new IOException(
                     "%s has format %s, and this release reads format %d: restore it with the release that made it, or a later one"
                             .formatted(
                                     name,
-                                    text.substring(Frame.MAGIC.length()).strip(),
-                                    Frame.FORMAT));
+                                    text.substring(BackupFrame.MAGIC.length()).strip(),
+                                    BackupFrame.FORMAT));
         }
         crc.update(line);
         position = line.length;
@@ -43,32 +43,32 @@ public final class FrameReader {
     /// The next frame; none follows [Frame.Type#END].
     ///
     /// @throws IOException with a sentence for people if the backup is damaged, cut off or [failed][Frame.Type#FAILED]
-    public Frame next() throws IOException {
+    public BackupFrame next() throws IOException {
         long start = position;
-        fill(0, Frame.HEADER_BYTES);
+        fill(0, BackupFrame.HEADER_BYTES);
         ByteBuffer header = ByteBuffer.wrap(bytes);
-        Frame.Type type = Frame.Type.of(header.get());
+        BackupFrame.Type type = BackupFrame.Type.of(header.get());
         int length = header.getInt();
-        if (type == null || length < 0 || length > Frame.MAX_BYTES) {
-            throw damaged(start);
+        if (type == null || length < 0 || length > BackupFrame.MAX_BYTES) {
+            throw corruptError(start);
         }
-        crc.update(bytes, 0, Frame.HEADER_BYTES);
+        crc.update(bytes, 0, BackupFrame.HEADER_BYTES);
         for (int at = 0; at < length; at += STEP_BYTES) {
             fill(at, Math.min(STEP_BYTES, length - at));
         }
         crc.update(bytes, 0, length);
-        byte[] sum = in.readNBytes(Integer.BYTES);
-        position += sum.length;
-        if (sum.length < Integer.BYTES) {
-            throw cutOff();
+        byte[] checksum = in.readNBytes(Integer.BYTES);
+        position += checksum.length;
+        if (checksum.length < Integer.BYTES) {
+            throw truncatedError();
         }
-        if (ByteBuffer.wrap(sum).getInt() != (int) crc.getValue()) {
-            throw damaged(start);
+        if (ByteBuffer.wrap(checksum).getInt() != (int) crc.getValue()) {
+            throw corruptError(start);
         }
-        if (type == Frame.Type.FAILED) {
+        if (type == BackupFrame.Type.FAILED) {
             throw new IOException(new String(bytes, 0, length, StandardCharsets.UTF_8));
         }
-        return new Frame(type, ByteBuffer.wrap(bytes, 0, length).slice());
+        return new BackupFrame(type, ByteBuffer.wrap(bytes, 0, length).slice());
     }
 
     /// How many bytes were read.
@@ -83,16 +83,16 @@ public final class FrameReader {
         int read = in.readNBytes(bytes, at, count);
         position += read;
         if (read < count) {
-            throw cutOff();
+            throw truncatedError();
         }
     }
 
-    private IOException cutOff() {
+    private IOException truncatedError() {
         return new IOException(
                 "%s is cut off: it ends after %,d bytes, in the middle".formatted(name, position));
     }
 
-    private IOException damaged(long from) {
+    private IOException corruptError(long from) {
         return new IOException(
                 "%s is damaged between bytes %,d and %,d".formatted(name, from, position));
     }

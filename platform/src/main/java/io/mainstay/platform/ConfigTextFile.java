@@ -8,14 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// A file that somebody wrote and names in a setting; read at a start, never written.
-public final class GivenFile {
+public final class ConfigTextFile {
 
-    private GivenFile() {}
+    private ConfigTextFile() {}
 
     /// Its text without a byte order mark.
     ///
     /// @throws IOException with a sentence that names the file
-    public static String text(Path file) throws IOException {
+    public static String read(Path file) throws IOException {
         byte[] bytes;
         try {
             bytes = Files.readAllBytes(file);
@@ -26,8 +26,8 @@ public final class GivenFile {
             String text =
                     StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
             return text.startsWith("\ufeff") ? text.substring(1) : text;
-        } catch (CharacterCodingException otherText) {
-            throw new IOException(file + " is not UTF-8: save it as such", otherText);
+        } catch (CharacterCodingException notUtf8) {
+            throw new IOException(file + " is not UTF-8: save it as such", notUtf8);
         }
     }
 }

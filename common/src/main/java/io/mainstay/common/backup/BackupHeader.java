@@ -15,24 +15,24 @@ import java.util.Map;
 /// @param segmentBytes size of the journal's files
 /// @param bytes about what it takes on the disk when it is restored
 /// @param alone whether no other node voted with it; earlier releases made backups of such nodes only, and did not say it
-public record BackupHead(
-        String made,
+public record BackupHeader(
+        String createdAt,
         String node,
         String version,
         String cluster,
         int segmentBytes,
         long bytes,
-        boolean alone) {
+        boolean singleVoter) {
 
     public ByteBuffer encode() {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("made", made);
+        fields.put("made", createdAt);
         fields.put("node", node);
         fields.put("version", version);
         fields.put("cluster", cluster);
         fields.put("segment-bytes", segmentBytes);
         fields.put("bytes", bytes);
-        fields.put("alone", alone);
+        fields.put("alone", singleVoter);
         StringBuilder text = new StringBuilder();
         fields.forEach(
                 (name, value) ->
@@ -44,7 +44,7 @@ public record BackupHead(
     }
 
     /// @throws IOException if a field is missing
-    public static BackupHead decode(Frame frame) throws IOException {
+    public static BackupHeader decode(BackupFrame frame) throws IOException {
         Map<String, String> fields = new LinkedHashMap<>();
         String text = StandardCharsets.UTF_8.decode(frame.payload()).toString();
         for (String line : text.split("\n")) {
@@ -54,20 +54,20 @@ public record BackupHead(
             }
         }
         try {
-            return new BackupHead(
-                    value(fields, "made"),
-                    value(fields, "node"),
-                    value(fields, "version"),
-                    value(fields, "cluster"),
-                    Integer.parseInt(value(fields, "segment-bytes")),
-                    Long.parseLong(value(fields, "bytes")),
+            return new BackupHeader(
+                    requireField(fields, "made"),
+                    requireField(fields, "node"),
+                    requireField(fields, "version"),
+                    requireField(fields, "cluster"),
+                    Integer.parseInt(requireField(fields, "segment-bytes")),
+                    Long.parseLong(requireField(fields, "bytes")),
                     !"false".equals(fields.get("alone")));
         } catch (NumberFormatException e) {
             throw new IOException("the head of the backup cannot be read: " + e.getMessage(), e);
         }
     }
 
-    private static String value(Map<String, String> fields, String name) throws IOException {
+    private static String requireField(Map<String, String> fields, String name) throws IOException {
         String value = fields.get(name);
         if (value == null) {
             throw new IOException("the head of the backup says no " + name);

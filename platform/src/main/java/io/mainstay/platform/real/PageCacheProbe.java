@@ -9,18 +9,18 @@ import java.nio.channels.FileChannel;
 
 /// Says which bytes of a file the operating system has in memory. The JDK tells that of a mapping only, so there is one from the first question on. It is never read: a disk
 /// that fails or a file that is cut would end the process. Thread-safe.
-final class FilePages implements AutoCloseable {
+final class PageCacheProbe implements AutoCloseable {
 
     private final FileChannel channel;
     private @Nullable Arena arena;
     private volatile @Nullable MemorySegment mapped;
 
-    FilePages(FileChannel channel) {
+    PageCacheProbe(FileChannel channel) {
         this.channel = channel;
     }
 
     /// False also for what the file did not have at the first question.
-    boolean has(long position, int bytes) {
+    boolean isCached(long position, int bytes) {
         MemorySegment pages = mapped;
         if (pages == null) {
             pages = map();

@@ -8,27 +8,27 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /// Content of one simulated file: what a reader sees, what is durable, and the writes in between. Guarded by the disk.
-final class SimNode {
+final class SimInode {
 
     /// What a disk writes wholly or not at all.
     static final int SECTOR_BYTES = 512;
 
-    private final Content seen = new Content();
+    private final Content visible = new Content();
     private final Content durable = new Content();
     private final List<Change> unsynced = new ArrayList<>();
 
     int size() {
-        return seen.size;
+        return visible.size;
     }
 
     byte[] content() {
-        return seen.copy();
+        return visible.copy();
     }
 
     int read(byte[] target, int position) {
-        int count = Math.max(0, Math.min(target.length, seen.size - position));
+        int count = Math.max(0, Math.min(target.length, visible.size - position));
         if (count > 0) {
-            System.arraycopy(seen.bytes, position, target, 0, count);
+            System.arraycopy(visible.bytes, position, target, 0, count);
         }
         return count;
     }
@@ -38,13 +38,13 @@ final class SimNode {
     }
 
     void truncate(int newSize) {
-        if (newSize < seen.size) {
+        if (newSize < visible.size) {
             change(new Change(newSize, null));
         }
     }
 
     private void change(Change change) {
-        seen.apply(change);
+        visible.apply(change);
         unsynced.add(change);
     }
 
@@ -60,7 +60,7 @@ final class SimNode {
 
     /// Replaces the content, durable at once: how a test damages a file.
     void replace(byte[] bytes) {
-        seen.replace(bytes);
+        visible.replace(bytes);
         durable.replace(bytes);
         unsynced.clear();
     }
@@ -68,11 +68,11 @@ final class SimNode {
     /// What the platters hold when the current comes back: of each unsynced write all, nothing, or some of its sectors.
     void powerCut(RandomGenerator random) {
         List<Change> pending = List.copyOf(unsynced);
-        double kept = random.nextDouble();
+        double survivalRate = random.nextDouble();
         for (Change change : pending) {
             byte[] bytes = change.bytes();
-            boolean whole = random.nextDouble() < kept;
-            if (whole) {
+            boolean survives = random.nextDouble() < survivalRate;
+            if (survives) {
                 durable.apply(change);
             } else if (bytes != null && random.nextBoolean()) {
                 keepSomeSectors(change.position(), bytes, random);
@@ -93,8 +93,8 @@ final class SimNode {
         }
     }
 
-    SimNode copy() {
-        SimNode copy = new SimNode();
+    SimInode copy() {
+        SimInode copy = new SimInode();
         copy.replace(content());
         return copy;
     }
@@ -117,12 +117,12 @@ final class SimNode {
                 }
                 return;
             }
-            int behind = change.position() + written.length;
-            if (behind > bytes.length) {
-                bytes = Arrays.copyOf(bytes, Math.max(behind, bytes.length * 2));
+            int endPosition = change.position() + written.length;
+            if (endPosition > bytes.length) {
+                bytes = Arrays.copyOf(bytes, Math.max(endPosition, bytes.length * 2));
             }
             System.arraycopy(written, 0, bytes, change.position(), written.length);
-            size = Math.max(size, behind);
+            size = Math.max(size, endPosition);
         }
 
         void replace(byte[] content) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Reads the text of a value by the type of its setting.
-final class Values {
+final class SettingValueParser {
 
     static final int MAX_TEXT = 1_024;
     static final int MAX_ENTRIES = 64;
@@ -24,10 +24,10 @@ final class Values {
 
     private static final List<String> SWITCH = List.of("true", "false");
 
-    private Values() {}
+    private SettingValueParser() {}
 
     /// Words may be written in upper case, as `INFO` and `True`.
-    static String normal(Setting setting, String text) {
+    static String normalize(Setting setting, String text) {
         return switch (setting.type()) {
             case SWITCH, CHOICE -> text.strip().toLowerCase(Locale.ROOT);
             default -> text;
@@ -35,30 +35,30 @@ final class Values {
     }
 
     /// What is wrong with `text`, empty if nothing.
-    static Optional<String> refusal(Setting setting, String text) {
+    static Optional<String> validate(Setting setting, String text) {
         boolean path = setting.type() == Type.PATH || setting.type() == Type.CERTIFICATE;
         if (path && text.startsWith("~")) {
             return Optional.of(
                     "%s is \"%s\", but only a shell replaces ~: write the whole path, or ./~ for a folder of that name"
-                            .formatted(setting.key(), shortened(text)));
+                            .formatted(setting.key(), abbreviate(text)));
         }
-        boolean good =
+        boolean valid =
                 switch (setting.type()) {
                     case NUMBER -> inRange(setting, text);
                     case RATIO -> RATIO.matcher(text).matches();
-                    case SWITCH -> SWITCH.contains(normal(setting, text));
-                    case CHOICE -> setting.allowed().contains(normal(setting, text));
+                    case SWITCH -> SWITCH.contains(normalize(setting, text));
+                    case CHOICE -> setting.allowed().contains(normalize(setting, text));
                     case TEXT -> text.length() <= MAX_TEXT;
                     case PATH, CERTIFICATE -> text.length() <= MAX_TEXT && isPath(text);
                     case LIST ->
                             text.length() <= MAX_ENTRIES * MAX_TEXT
                                     && list(text).size() <= MAX_ENTRIES;
                 };
-        return good
+        return valid
                 ? Optional.empty()
                 : Optional.of(
                         "%s is \"%s\", allowed: %s"
-                                .formatted(setting.key(), shortened(text), setting.allowedText()));
+                                .formatted(setting.key(), abbreviate(text), setting.allowedText()));
     }
 
     /// @throws NumberFormatException if it is none
@@ -107,7 +107,7 @@ final class Values {
         }
     }
 
-    private static String shortened(String text) {
+    private static String abbreviate(String text) {
         return text.length() <= 80 ? text : text.substring(0, 80) + "...";
     }
 }

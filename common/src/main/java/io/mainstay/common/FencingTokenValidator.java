@@ -2,11 +2,11 @@ package io.mainstay.common;
 
 /// Whether somebody who writes still has the lock under which it does. Offered by the part of the node that keeps locks, asked by those that take writes.
 @FunctionalInterface
-public interface Fences {
+public interface FencingTokenValidator {
 
     /// Of a node without locks: nobody has one.
-    Fences NONE = (lock, token) -> false;
+    FencingTokenValidator NONE = (lock, token) -> false;
 
     /// Whether the lock is held with that token, as far as this node knows. Any thread, never blocks.
-    boolean holds(String lock, long token);
+    boolean isHeld(String lock, long token);
 }

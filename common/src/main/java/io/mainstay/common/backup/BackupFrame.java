@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 /// The checksum is that of the whole backup up to there, so a frame that is missing, changed or in another place shows at once, and an end that is missing shows, too.
 ///
 /// @param payload valid until the next frame is read
-public record Frame(Type type, ByteBuffer payload) {
+public record BackupFrame(Type type, ByteBuffer payload) {
 
     /// The version of the format that is written; a reader takes this one and refuses later ones.
     public static final int FORMAT = 1;
