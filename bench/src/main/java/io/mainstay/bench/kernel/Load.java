@@ -2,7 +2,7 @@ package io.mainstay.bench.kernel;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
 
@@ -42,7 +42,7 @@ final class Load {
                         new Proposal(
                                 Durability.QUORUM_FSYNC,
                                 outcome -> {
-                                    if (!(outcome instanceof Outcome.Applied)) {
+                                    if (!(outcome instanceof ProposalOutcome.Applied)) {
                                         failed.incrementAndGet();
                                     }
                                     // All answers come on the one apply thread.

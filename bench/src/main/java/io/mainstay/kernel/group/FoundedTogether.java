@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.Voters.Voter;
+import io.mainstay.kernel.group.InitialVoters.Voter;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Platform;
 
@@ -27,7 +27,7 @@ public final class FoundedTogether {
             PeerLink link,
             Function<GroupInfo, List<StateMachine<?, ?>>> machines)
             throws IOException {
-        new NodeIdentity(config.nodeId(), config.queueGroups(), "bench", directory(config.nodeId()))
+        new NodeIdentity(config.nodeId(), config.dataGroups(), "bench", directory(config.nodeId()))
                 .write(platform.disk());
         return RaftGroups.open(
                 config,
@@ -36,8 +36,8 @@ public final class FoundedTogether {
                 machines,
                 new GroupWiring(link) {
                     @Override
-                    Voters founders(NodeIdentity identity) {
-                        return new Voters(
+                    InitialVoters initialVoters(NodeIdentity identity) {
+                        return new InitialVoters(
                                 IntStream.rangeClosed(1, voters)
                                         .mapToObj(FoundedTogether::voter)
                                         .toList());

@@ -21,7 +21,7 @@ public interface BlockStore {
     void free(long handle);
 
     /// The folder of the data directory where the blocks lie in files, each under a name that no other member has ever used; null if they lie elsewhere.
-    default @Nullable String folder() {
+    default @Nullable String directory() {
         return null;
     }
 
@@ -29,10 +29,10 @@ public interface BlockStore {
     void sync();
 
     /// A snapshot that was taken at the last [#sync] is durable, and no older one is used again.
-    void snapshotDurable();
+    void onSnapshotDurable();
 
     /// After a restore: exactly these handles are in use.
-    void restored(Iterable<Long> handles);
+    void onRestored(Iterable<Long> handles);
 
     /// See [#NONE].
     final class HeapOnly implements BlockStore {
@@ -53,9 +53,9 @@ public interface BlockStore {
         public void sync() {}
 
         @Override
-        public void snapshotDurable() {}
+        public void onSnapshotDurable() {}
 
         @Override
-        public void restored(Iterable<Long> handles) {}
+        public void onRestored(Iterable<Long> handles) {}
     }
 }

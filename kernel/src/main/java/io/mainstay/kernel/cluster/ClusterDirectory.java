@@ -20,46 +20,46 @@ public final class ClusterDirectory {
     /// A file of a directory whose node went on alone.
     private static final String RECOVERED = "recovered";
 
-    private static final Duration ANSWER = Duration.ofSeconds(2);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     private ClusterDirectory() {}
 
     /// Where a node goes on alone that was in a cluster: nothing is left of what it knew of the others, but where it is reached.
-    public static void leaveOthers(Disk disk) throws IOException {
-        new PeerBook(PeerBook.read(disk).own(), Map.of()).write(disk);
+    public static void detachFromCluster(Disk disk) throws IOException {
+        new PeerAddressBook(PeerAddressBook.read(disk).own(), Map.of()).write(disk);
         PeerKeys.delete(disk);
-        KeptAuthority.delete(disk);
+        CaFile.delete(disk);
         // The line with which it once joined stays a plain start.
         disk.open(RECOVERED, true).close();
         disk.syncDirectory("");
     }
 
     /// Where the other nodes were, as the data directory knows it: `host:port` by node id.
-    public static Map<Integer, String> others(Disk disk) throws IOException {
-        return PeerBook.read(disk).others();
+    public static Map<Integer, String> peerAddresses(Disk disk) throws IOException {
+        return PeerAddressBook.read(disk).others();
     }
 
     /// The names of all nodes by id, as far as the directory knows them.
     public static Map<Integer, String> names(Disk disk) throws IOException {
-        return PeerBook.read(disk).names();
+        return PeerAddressBook.read(disk).names();
     }
 
     /// Whether somebody listens at `host:port`.
     public static boolean isListening(String address) {
-        InetSocketAddress unresolved = PeerBook.socket(address);
+        InetSocketAddress unresolved = PeerAddressBook.parseAddress(address);
         try (Socket socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(unresolved.getHostString(), unresolved.getPort()),
-                    (int) ANSWER.toMillis());
+                    (int) CONNECT_TIMEOUT.toMillis());
             return true;
-        } catch (IOException nobody) {
+        } catch (IOException unreachable) {
             return false;
         }
     }
 
     /// Whether the data directory founded a cluster that another one cannot take it out of by `--join`.
-    public static boolean isItsOwn(Platform platform) throws IOException {
-        return Boolean.TRUE.equals(RaftGroups.founded(platform))
+    public static boolean hasOwnCluster(Platform platform) throws IOException {
+        return Boolean.TRUE.equals(RaftGroups.hasBootstrapped(platform))
                 && !platform.disk().exists(RECOVERED);
     }
 
@@ -77,7 +77,7 @@ public final class ClusterDirectory {
     }
 
     /// The reverse of [#markRemoved].
-    public static void forgetRemoval(Disk disk) throws IOException {
+    public static void clearRemoved(Disk disk) throws IOException {
         disk.delete(REMOVED);
         disk.syncDirectory("");
     }

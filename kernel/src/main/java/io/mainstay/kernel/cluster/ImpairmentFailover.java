@@ -36,7 +36,7 @@ public final class ImpairmentFailover {
     private static final int TRANSFER_ATTEMPTS = 3;
 
     private final RaftGroups groups;
-    private final Cluster cluster;
+    private final ClusterManager cluster;
     private final LeaderFitness fitness;
     private final IntFunction<Set<Impairment>> impairments;
     private final Clock clock;
@@ -45,7 +45,7 @@ public final class ImpairmentFailover {
     private record Attempt(int count, long at) {}
 
     public ImpairmentFailover(
-            RaftGroups groups, Cluster cluster, LeaderFitness fitness, Clock clock) {
+            RaftGroups groups, ClusterManager cluster, LeaderFitness fitness, Clock clock) {
         this.groups = groups;
         this.cluster = cluster;
         this.fitness = fitness;
@@ -63,7 +63,7 @@ public final class ImpairmentFailover {
             GroupStatus status = group.status();
             groups.setDiskQuorum(
                     status.id(),
-                    diskQuorum(groups.nodeId(), status.voters(), this::serves, impairments));
+                    diskQuorum(groups.nodeId(), status.voters(), this::isServing, impairments));
             if (impaired && status.role() == RaftGroup.Role.LEADER) {
                 transfer(status);
             } else {
@@ -75,7 +75,7 @@ public final class ImpairmentFailover {
     static DiskQuorum diskQuorum(
             int self,
             List<Integer> voters,
-            IntPredicate responds,
+            IntPredicate isResponsive,
             IntFunction<Set<Impairment>> impairments) {
         List<Integer> withSpace =
                 voters.stream()
@@ -83,16 +83,16 @@ public final class ImpairmentFailover {
                         .toList();
         int majority = voters.size() / 2 + 1;
         if (voters.size() > 1 && withSpace.size() < majority) {
-            return DiskQuorum.MOST_ARE_LOW;
+            return DiskQuorum.MAJORITY_IS_LOW;
         }
         long others =
-                withSpace.stream().filter(voter -> voter != self && responds.test(voter)).count();
+                withSpace.stream().filter(voter -> voter != self && isResponsive.test(voter)).count();
         return others >= majority ? DiskQuorum.OTHERS_HAVE_SPACE : DiskQuorum.OWN_DISK_DECIDES;
     }
 
-    private boolean serves(int node) {
-        Member member = cluster.members().byNode().get(node);
-        return member != null && cluster.answers(node) && fitness.hasStarted(member);
+    private boolean isServing(int node) {
+        ClusterMember member = cluster.members().byNode().get(node);
+        return member != null && cluster.isReachable(node) && fitness.hasStarted(member);
     }
 
     private void transfer(GroupStatus group) {
@@ -105,7 +105,7 @@ public final class ImpairmentFailover {
         List<Integer> candidates =
                 group.voters().stream()
                         .filter(voter -> voter != groups.nodeId() && following.contains(voter))
-                        .filter(this::serves)
+                        .filter(this::isServing)
                         .toList();
         if (impairments.apply(groups.nodeId()).equals(Set.of(Impairment.SLOW))
                 && candidates.size() <= group.voters().size() / 2) {
@@ -142,7 +142,7 @@ public final class ImpairmentFailover {
             int group,
             int self,
             List<Integer> candidates,
-            Collection<Member> members,
+            Collection<ClusterMember> members,
             IntFunction<Set<Impairment>> impairments) {
         int own = severity(impairments.apply(self));
         int best =
@@ -153,13 +153,13 @@ public final class ImpairmentFailover {
         if (best >= own) {
             return -1;
         }
-        List<Integer> able =
-                VoterPlan.leaders(
+        List<Integer> eligible =
+                VoterPlan.eligibleLeaders(
                         members,
                         candidates.stream()
                                 .filter(node -> severity(impairments.apply(node)) == best)
                                 .toList());
-        return able.get(group % able.size());
+        return eligible.get(group % eligible.size());
     }
 
     /// Returns 0 for a healthy node, and more the less it should lead.

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 /// A node's request to join a cluster. The response is a [JoinAnswer].
 ///
 /// @param token the secret of an invitation
-record JoinRequest(byte[] token, Member member) {
+record JoinRequest(byte[] token, ClusterMember member) {
 
     ByteBuffer encode() {
         FieldWriter out = new FieldWriter(1_000).bytes(token);
@@ -18,6 +18,6 @@ record JoinRequest(byte[] token, Member member) {
 
     static JoinRequest decode(ByteBuffer bytes) {
         FieldReader in = new FieldReader(bytes);
-        return new JoinRequest(in.bytes(), Member.read(in));
+        return new JoinRequest(in.bytes(), ClusterMember.read(in));
     }
 }

@@ -14,7 +14,7 @@ public interface LeaderFitness {
                 }
 
                 @Override
-                public boolean hasStarted(Member member) {
+                public boolean hasStarted(ClusterMember member) {
                     return true;
                 }
             };
@@ -24,5 +24,5 @@ public interface LeaderFitness {
 
     /// Whether a node serves clients. One that is starting votes long before that, and a group
     /// that it led would stall until then.
-    boolean hasStarted(Member member);
+    boolean hasStarted(ClusterMember member);
 }

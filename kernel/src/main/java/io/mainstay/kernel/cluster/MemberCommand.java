@@ -22,10 +22,10 @@ public sealed interface MemberCommand {
     record Invite(String token, long endMs) implements MemberCommand {}
 
     /// A node joins with an invitation, which is used up. The same data directory gets the same answer with it again.
-    record Join(String token, Member member) implements MemberCommand {}
+    record Join(String token, ClusterMember member) implements MemberCommand {}
 
     /// A member starts: it may have other addresses, or another release. The first member of a cluster comes in like this, too.
-    record Started(Member member) implements MemberCommand {}
+    record Started(ClusterMember member) implements MemberCommand {}
 
     /// A node is a member no more.
     record Leave(int node) implements MemberCommand {}
@@ -33,17 +33,17 @@ public sealed interface MemberCommand {
     /// What proves who belongs to the cluster, made once, by whoever invites first.
     ///
     /// @param secret as [Members#authority] gives it back
-    record Authority(byte[] secret) implements MemberCommand {}
+    record InitCa(byte[] secret) implements MemberCommand {}
 
     /// The authority is another one, or is about to be.
     ///
     /// @param certifying what certifies the nodes from here on
     /// @param other whose certificates are good, too: the next one, then the one before; null when that is over
-    record Authorities(byte[] certifying, byte @Nullable [] other) implements MemberCommand {}
+    record RotateCa(byte[] certifying, byte @Nullable [] other) implements MemberCommand {}
 
     /// The [FormatLevel] of a command.
     static int level(MemberCommand command) {
-        return command instanceof Authorities ? FormatLevel.AUTHORITIES : LEVEL;
+        return command instanceof RotateCa ? FormatLevel.AUTHORITIES : LEVEL;
     }
 
     private static int kind(MemberCommand command) {
@@ -52,8 +52,8 @@ public sealed interface MemberCommand {
             case Join _ -> 2;
             case Started _ -> 3;
             case Leave _ -> 4;
-            case Authority _ -> 5;
-            case Authorities _ -> 6;
+            case InitCa _ -> 5;
+            case RotateCa _ -> 6;
         };
     }
 
@@ -62,11 +62,11 @@ public sealed interface MemberCommand {
         FieldWriter out = new FieldWriter(256).number(kind(command));
         switch (command) {
             case Invite(String token, long endMs) -> out.text(token).number(endMs);
-            case Join(String token, Member member) -> member.write(out.text(token));
-            case Started(Member member) -> member.write(out);
+            case Join(String token, ClusterMember member) -> member.write(out.text(token));
+            case Started(ClusterMember member) -> member.write(out);
             case Leave(int node) -> out.number(node);
-            case Authority(byte[] secret) -> out.bytes(secret);
-            case Authorities(byte[] certifying, byte[] other) ->
+            case InitCa(byte[] secret) -> out.bytes(secret);
+            case RotateCa(byte[] certifying, byte[] other) ->
                     out.bytes(certifying).bytesOrNull(other);
         }
         return out.finish();
@@ -74,16 +74,16 @@ public sealed interface MemberCommand {
 
     /// A failed check if the bytes are no command.
     static MemberCommand decode(int level, ByteBuffer bytes) {
-        FormatLevel.read(level);
+        FormatLevel.requireSupported(level);
         FieldReader in = new FieldReader(bytes);
         int kind = (int) in.number();
         return switch (kind) {
             case 1 -> new Invite(in.text(), in.number());
-            case 2 -> new Join(in.text(), Member.read(in));
-            case 3 -> new Started(Member.read(in));
+            case 2 -> new Join(in.text(), ClusterMember.read(in));
+            case 3 -> new Started(ClusterMember.read(in));
             case 4 -> new Leave((int) in.number());
-            case 5 -> new Authority(in.bytes());
-            case 6 -> new Authorities(in.bytes(), in.bytesOrNull());
+            case 5 -> new InitCa(in.bytes());
+            case 6 -> new RotateCa(in.bytes(), in.bytesOrNull());
             default -> throw new Check.InvariantViolation("member command " + kind);
         };
     }

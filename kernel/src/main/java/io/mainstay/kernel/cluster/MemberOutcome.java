@@ -4,10 +4,10 @@ package io.mainstay.kernel.cluster;
 public sealed interface MemberOutcome {
 
     /// @param member as the cluster knows it now; of a command that names none a member without an id
-    record Done(Member member) implements MemberOutcome {}
+    record Done(ClusterMember member) implements MemberOutcome {}
 
     /// Nothing changed.
     ///
     /// @param why a sentence for people
-    record Refused(String why) implements MemberOutcome {}
+    record Rejected(String reason) implements MemberOutcome {}
 }

@@ -3,13 +3,13 @@ package io.mainstay.kernel.cluster;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.cluster.MemberCommand.Authorities;
-import io.mainstay.kernel.cluster.MemberCommand.Authority;
+import io.mainstay.kernel.cluster.MemberCommand.RotateCa;
+import io.mainstay.kernel.cluster.MemberCommand.InitCa;
 import io.mainstay.kernel.cluster.MemberCommand.Invite;
 import io.mainstay.kernel.cluster.MemberCommand.Join;
 import io.mainstay.kernel.cluster.MemberCommand.Leave;
 import io.mainstay.kernel.cluster.MemberCommand.Started;
-import io.mainstay.kernel.cluster.Members.Invitation;
+import io.mainstay.kernel.cluster.ClusterMembers.Invitation;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 
@@ -27,20 +27,20 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
     static final int MAX_INVITATIONS = 100;
 
     private static final int SNAPSHOT_VERSION = 1;
-    private static final Member NOBODY = new Member(0, "", "", "", new TreeMap<>(), "", "", 0);
+    private static final ClusterMember NO_MEMBER = new ClusterMember(0, "", "", "", new TreeMap<>(), "", "", 0);
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private Members state = Members.NONE;
-    private volatile Members view = Members.NONE;
+    private ClusterMembers state = ClusterMembers.NONE;
+    private volatile ClusterMembers view = ClusterMembers.NONE;
 
     /// The members that readers see. Any thread.
-    public Members members() {
+    public ClusterMembers members() {
         return view;
     }
 
     /// Has `changed` run on the apply thread whenever [#members] says something else; it must return at once.
-    public void listen(Runnable changed) {
-        listeners.add(changed);
+    public void addListener(Runnable listener) {
+        listeners.add(listener);
     }
 
     @Override
@@ -57,79 +57,79 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
     public Applied<MemberOutcome> apply(long offset, long timeMs, MemberCommand command) {
         return Applied.of(
                 switch (command) {
-                    case Invite invite -> invited(invite, timeMs);
-                    case Join join -> joined(join, timeMs);
-                    case Started(Member member) -> started(member);
-                    case Leave(int node) -> left(node);
-                    case Authority(byte[] secret) -> {
+                    case Invite invite -> invite(invite, timeMs);
+                    case Join join -> join(join, timeMs);
+                    case Started(ClusterMember member) -> start(member);
+                    case Leave(int node) -> leave(node);
+                    case InitCa(byte[] secret) -> {
                         if (state.authority() == null) {
                             state = state.with(secret);
                         }
-                        yield new MemberOutcome.Done(NOBODY);
+                        yield new MemberOutcome.Done(NO_MEMBER);
                     }
-                    case Authorities(byte[] certifying, byte[] other) -> {
+                    case RotateCa(byte[] certifying, byte[] other) -> {
                         state = state.with(certifying, other);
-                        yield new MemberOutcome.Done(NOBODY);
+                        yield new MemberOutcome.Done(NO_MEMBER);
                     }
                 });
     }
 
-    private MemberOutcome invited(Invite invite, long timeMs) {
+    private MemberOutcome invite(Invite invite, long timeMs) {
         SortedMap<String, Invitation> open = new TreeMap<>(state.invitations());
         open.values().removeIf(each -> each.endMs() <= timeMs);
         if (open.size() >= MAX_INVITATIONS) {
-            return new MemberOutcome.Refused(
+            return new MemberOutcome.Rejected(
                     "There are %d open invitations; they end within an hour."
                             .formatted(open.size()));
         }
         open.put(invite.token(), new Invitation(invite.endMs(), ""));
         state = state.with(open);
-        return new MemberOutcome.Done(NOBODY);
+        return new MemberOutcome.Done(NO_MEMBER);
     }
 
-    private MemberOutcome joined(Join join, long timeMs) {
+    private MemberOutcome join(Join join, long timeMs) {
         Invitation invitation = state.invitations().get(join.token());
         if (invitation == null || invitation.endMs() <= timeMs) {
-            return new MemberOutcome.Refused(
+            return new MemberOutcome.Rejected(
                     "This token is unknown, or older than an hour: make another one with mainstay cluster invite.");
         }
         String directory = join.member().directory();
         if (!invitation.directory().isEmpty() && !invitation.directory().equals(directory)) {
-            return new MemberOutcome.Refused(
+            return new MemberOutcome.Rejected(
                     "This token was used by another node: make another one with mainstay cluster invite.");
         }
-        if (state.withDirectory(directory) != null) {
+        if (state.findByDirectory(directory) != null) {
             // Its first answer was lost.
-            return started(join.member());
+            return start(join.member());
         }
         if (!invitation.directory().isEmpty()) {
-            return new MemberOutcome.Refused(
+            return new MemberOutcome.Rejected(
                     "The node that joined with this token was removed: make another one with mainstay cluster invite.");
         }
         SortedMap<String, Invitation> open = new TreeMap<>(state.invitations());
         open.put(join.token(), new Invitation(invitation.endMs(), directory));
-        Member member = join.member().as(state.lastNode() + 1);
+        ClusterMember member = join.member().withId(state.lastNode() + 1);
         state = state.with(open).with(member);
         return new MemberOutcome.Done(member);
     }
 
-    private MemberOutcome started(Member member) {
-        Member known = state.withDirectory(member.directory());
-        if (known == null && !state.byNode().isEmpty()) {
-            return new MemberOutcome.Refused(
+    private MemberOutcome start(ClusterMember member) {
+        ClusterMember existing = state.findByDirectory(member.directory());
+        if (existing == null && !state.byNode().isEmpty()) {
+            return new MemberOutcome.Rejected(
                     "Node " + member.node() + " is no member of this cluster any more.");
         }
-        Member now = known == null ? member : member.as(known.node());
-        if (!now.equals(known)) {
-            state = state.with(now);
+        ClusterMember updated = existing == null ? member : member.withId(existing.node());
+        if (!updated.equals(existing)) {
+            state = state.with(updated);
         }
-        return new MemberOutcome.Done(now);
+        return new MemberOutcome.Done(updated);
     }
 
-    private MemberOutcome left(int node) {
-        Member member = state.byNode().get(node);
+    private MemberOutcome leave(int node) {
+        ClusterMember member = state.byNode().get(node);
         if (member == null) {
-            return new MemberOutcome.Refused("There is no node " + node + ".");
+            return new MemberOutcome.Rejected("There is no node " + node + ".");
         }
         state = state.without(node);
         return new MemberOutcome.Done(member);
@@ -145,10 +145,10 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
 
     @Override
     public void snapshot(SnapshotSink sink) {
-        sink.write(bytes());
+        sink.write(encodeState());
     }
 
-    private ByteBuffer bytes() {
+    private ByteBuffer encodeState() {
         FieldWriter out = new FieldWriter(1024);
         state.write(out);
         return out.finish();
@@ -157,7 +157,7 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
     @Override
     public void restore(int version, ByteBuffer section) {
         Check.that(version == SNAPSHOT_VERSION, "members snapshot of version %d", version);
-        state = Members.read(new FieldReader(section));
+        state = ClusterMembers.read(new FieldReader(section));
     }
 
     @Override
@@ -168,7 +168,7 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
     @Override
     public long digest() {
         CRC32C crc = new CRC32C();
-        crc.update(bytes());
+        crc.update(encodeState());
         return crc.getValue();
     }
 }

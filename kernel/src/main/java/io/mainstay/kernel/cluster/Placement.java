@@ -27,17 +27,17 @@ public record Placement(int level, String release, SlotMap services, SlotMap que
         return new Placement(
                 FormatLevel.FIRST,
                 "",
-                SlotMap.over(GroupKind.SERVICES, serviceGroups),
-                SlotMap.over(GroupKind.QUEUES, queueGroups));
+                SlotMap.evenOver(GroupKind.SERVICES, serviceGroups),
+                SlotMap.evenOver(GroupKind.QUEUES, queueGroups));
     }
 
     /// The same at another format level.
-    public Placement at(int newLevel, String newRelease) {
+    public Placement withLevel(int newLevel, String newRelease) {
         return new Placement(newLevel, newRelease, services, queues);
     }
 
     /// What to add to a sentence about a level that this program does not know: which release is needed, if the log says it.
-    public String releaseAbove() {
+    public String requiredReleaseSuffix() {
         return level > FormatLevel.NEWEST ? ", " + release : "";
     }
 

@@ -12,7 +12,7 @@ public sealed interface PlacementCommand {
     int LEVEL = 2;
 
     /// The first word: written by the node that founds the cluster, or that brings a directory of an earlier release into it.
-    record Found(Placement placement) implements PlacementCommand {}
+    record Bootstrap(Placement placement) implements PlacementCommand {}
 
     int FOUND = 1;
 
@@ -27,7 +27,7 @@ public sealed interface PlacementCommand {
     /// The kind (one byte), then its fields.
     static ByteBuffer encode(PlacementCommand command) {
         return switch (command) {
-            case Found(Placement placement) -> {
+            case Bootstrap(Placement placement) -> {
                 ByteBuffer out = ByteBuffer.allocate(1 + Placement.MAX_BYTES).put((byte) FOUND);
                 placement.write(out);
                 yield out.flip();
@@ -42,10 +42,10 @@ public sealed interface PlacementCommand {
 
     /// A failed check if the bytes are no command.
     static PlacementCommand decode(int level, ByteBuffer in) {
-        FormatLevel.read(level);
+        FormatLevel.requireSupported(level);
         int kind = in.get();
         return switch (kind) {
-            case FOUND -> new Found(Placement.read(in));
+            case FOUND -> new Bootstrap(Placement.read(in));
             case RAISE -> new Raise(in.getInt(), Placement.readRelease(in));
             default -> throw new Check.InvariantViolation("placement command " + kind);
         };

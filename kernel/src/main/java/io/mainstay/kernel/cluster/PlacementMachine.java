@@ -1,7 +1,7 @@
 package io.mainstay.kernel.cluster;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.cluster.PlacementCommand.Found;
+import io.mainstay.kernel.cluster.PlacementCommand.Bootstrap;
 import io.mainstay.kernel.cluster.PlacementCommand.Raise;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -16,9 +16,9 @@ public final class PlacementMachine implements StateMachine<PlacementCommand, Pl
     private static final int SNAPSHOT_VERSION = 1;
 
     private Placement state;
-    private boolean founded;
+    private boolean bootstrapped;
     private volatile Placement view;
-    private volatile boolean foundedView;
+    private volatile boolean bootstrappedView;
 
     /// @param initial what holds for entries that are older than the first command, see [Placement#initial]
     public PlacementMachine(Placement initial) {
@@ -32,8 +32,8 @@ public final class PlacementMachine implements StateMachine<PlacementCommand, Pl
     }
 
     /// Whether the log says it, rather than this node by itself. Any thread.
-    public boolean isFounded() {
-        return foundedView;
+    public boolean isBootstrapped() {
+        return bootstrappedView;
     }
 
     /// The placement at the command that is being applied. Apply thread of `meta` only.
@@ -55,15 +55,15 @@ public final class PlacementMachine implements StateMachine<PlacementCommand, Pl
     @Override
     public Applied<Placement> apply(long offset, long timeMs, PlacementCommand command) {
         switch (command) {
-            case Found(Placement placement) -> {
-                if (!founded) {
+            case Bootstrap(Placement placement) -> {
+                if (!bootstrapped) {
                     state = placement;
-                    founded = true;
+                    bootstrapped = true;
                 }
             }
             case Raise(int level, String release) -> {
                 if (level > state.level()) {
-                    state = state.at(level, release);
+                    state = state.withLevel(level, release);
                 }
             }
         }
@@ -73,16 +73,16 @@ public final class PlacementMachine implements StateMachine<PlacementCommand, Pl
     @Override
     public void publish(long appliedOffset) {
         view = state;
-        foundedView = founded;
+        bootstrappedView = bootstrapped;
     }
 
     @Override
     public void snapshot(SnapshotSink sink) {
-        sink.write(bytes());
+        sink.write(encodeState());
     }
 
-    private ByteBuffer bytes() {
-        ByteBuffer out = ByteBuffer.allocate(1 + Placement.MAX_BYTES).put((byte) (founded ? 1 : 0));
+    private ByteBuffer encodeState() {
+        ByteBuffer out = ByteBuffer.allocate(1 + Placement.MAX_BYTES).put((byte) (bootstrapped ? 1 : 0));
         state.write(out);
         return out.flip();
     }
@@ -90,7 +90,7 @@ public final class PlacementMachine implements StateMachine<PlacementCommand, Pl
     @Override
     public void restore(int version, ByteBuffer section) {
         Check.that(version == SNAPSHOT_VERSION, "placement snapshot of version %d", version);
-        founded = section.get() != 0;
+        bootstrapped = section.get() != 0;
         state = Placement.read(section);
     }
 
@@ -102,7 +102,7 @@ public final class PlacementMachine implements StateMachine<PlacementCommand, Pl
     @Override
     public long digest() {
         CRC32C crc = new CRC32C();
-        crc.update(bytes());
+        crc.update(encodeState());
         return crc.getValue();
     }
 }

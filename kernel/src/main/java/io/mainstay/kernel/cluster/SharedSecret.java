@@ -15,7 +15,7 @@ import javax.crypto.spec.SecretKeySpec;
 final class SharedSecret {
 
     /// Of the text, in characters.
-    static final int SHORTEST = 20;
+    static final int MIN_LENGTH = 20;
 
     private static final String MAC = "HmacSHA256";
 
@@ -28,10 +28,10 @@ final class SharedSecret {
     /// @throws IOException with a sentence for people if it is too short
     static SharedSecret of(String text) throws IOException {
         String stripped = text.strip();
-        if (stripped.length() < SHORTEST) {
+        if (stripped.length() < MIN_LENGTH) {
             throw new IOException(
                     "cluster.nodes needs a cluster.secret of at least %d characters, the same on each of them: 'openssl rand -hex 16' makes one"
-                            .formatted(SHORTEST));
+                            .formatted(MIN_LENGTH));
         }
         return new SharedSecret(stripped);
     }
@@ -39,22 +39,22 @@ final class SharedSecret {
     /// With what somebody is let in who has shown nothing else. It is told only to who has given a [#proof].
     byte[] token() {
         return Arrays.copyOf(
-                mac("join", new byte[0], new byte[0], new byte[0]), Token.SECRET_BYTES);
+                mac("join", new byte[0], new byte[0], new byte[0]), JoinToken.SECRET_BYTES);
     }
 
     /// That the secret is known to who said something.
     ///
     /// @param nonce of who asked
     /// @param fingerprint of the authority that the connection is certified by: nobody in between can pass the proof on
-    byte[] proof(byte[] nonce, byte[] fingerprint, byte[] said) {
-        return mac("proof", nonce, fingerprint, said);
+    byte[] proof(byte[] nonce, byte[] fingerprint, byte[] message) {
+        return mac("proof", nonce, fingerprint, message);
     }
 
-    private byte[] mac(String what, byte[]... parts) {
+    private byte[] mac(String purpose, byte[]... parts) {
         try {
             Mac mac = Mac.getInstance(MAC);
             mac.init(key);
-            mac.update(what.getBytes(StandardCharsets.US_ASCII));
+            mac.update(purpose.getBytes(StandardCharsets.US_ASCII));
             for (byte[] part : parts) {
                 mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).flip());
                 mac.update(part);

@@ -26,15 +26,15 @@ public final class SlotMap {
     ///
     /// @param groups 1 to 256
     public SlotMap(int groups) {
-        this(even(GroupKind.QUEUES, groups));
+        this(evenTable(GroupKind.QUEUES, groups));
     }
 
     /// An even table over the first `groups` of a kind.
-    public static SlotMap over(GroupKind kind, int groups) {
-        return new SlotMap(even(kind, groups));
+    public static SlotMap evenOver(GroupKind kind, int groups) {
+        return new SlotMap(evenTable(kind, groups));
     }
 
-    private static int[] even(GroupKind kind, int groups) {
+    private static int[] evenTable(GroupKind kind, int groups) {
         Check.that(groups >= 1 && groups <= SLOTS, "%d groups for %d slots", groups, SLOTS);
         int[] table = new int[SLOTS];
         for (int slot = 0; slot < SLOTS; slot++) {

@@ -39,8 +39,8 @@ final class SlowNodeDetector {
         delays[next] = delayMs;
         next = (next + 1) % WINDOW;
         long own = delayMs();
-        long quicker = peerDelaysMs.stream().filter(peer -> peer * FACTOR <= own).count();
-        if (own >= SLOW_MS && quicker > peerDelaysMs.size() / 2) {
+        long fasterPeers = peerDelaysMs.stream().filter(peer -> peer * FACTOR <= own).count();
+        if (own >= SLOW_MS && fasterPeers > peerDelaysMs.size() / 2) {
             if (!slow) {
                 boolean relapse = samplesSinceSlow < 2 * MAX_HOLD;
                 hold = relapse ? Math.min(2 * hold, MAX_HOLD) : FIRST_HOLD;

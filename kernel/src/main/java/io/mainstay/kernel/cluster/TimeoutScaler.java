@@ -13,7 +13,7 @@ import java.util.Arrays;
 final class TimeoutScaler {
 
     /// The usual timeouts are right for delays up to this.
-    private static final long USUAL_DELAY_MS = 100;
+    private static final long NORMAL_DELAY_MS = 100;
 
     static final int MAX_FACTOR = 8;
 
@@ -31,11 +31,11 @@ final class TimeoutScaler {
         long[] sorted = delays.clone();
         Arrays.sort(sorted);
         // The third longest: a single pause, which may fall into two samples, changes nothing.
-        int wanted = Math.clamp(sorted[WINDOW - 3] / USUAL_DELAY_MS, 1, MAX_FACTOR);
+        int target = Math.clamp(sorted[WINDOW - 3] / NORMAL_DELAY_MS, 1, MAX_FACTOR);
         // It rises at once and falls late, since an overload has its quiet seconds.
-        samplesBelow = wanted < factor ? samplesBelow + 1 : 0;
-        if (wanted > factor || samplesBelow == WINDOW) {
-            factor = wanted;
+        samplesBelow = target < factor ? samplesBelow + 1 : 0;
+        if (target > factor || samplesBelow == WINDOW) {
+            factor = target;
             samplesBelow = 0;
         }
         return factor;

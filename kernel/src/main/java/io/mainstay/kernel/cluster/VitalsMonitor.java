@@ -88,7 +88,7 @@ public final class VitalsMonitor implements LeaderFitness {
     }
 
     /// Responds to polls from now on, which tells the others that this node serves clients.
-    public void started() {
+    public void onStarted() {
         calls.serve(
                 CallKind.VITALS,
                 (node, request) -> CompletableFuture.completedFuture(own.encode()));
@@ -192,7 +192,7 @@ public final class VitalsMonitor implements LeaderFitness {
     }
 
     @Override
-    public boolean hasStarted(Member member) {
+    public boolean hasStarted(ClusterMember member) {
         return member.node() == self
                 || peers.containsKey(member.node())
                 || member.level() < FormatLevel.V0_3;

@@ -2,7 +2,7 @@ package io.mainstay.kernel.domain;
 
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.MovedState;
+import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 
@@ -25,8 +25,8 @@ public interface Domain extends AutoCloseable {
     List<StateMachine<?, ?>> machines(GroupInfo group);
 
     /// What an earlier release kept in other groups than this one does.
-    default MovedState moved() {
-        return MovedState.NONE;
+    default StateMigration movedState() {
+        return StateMigration.NONE;
     }
 
     /// Begins to serve: everything that was acknowledged before is applied. Offers the domain's api to heads and to the domains behind it in the list.
@@ -40,10 +40,10 @@ public interface Domain extends AutoCloseable {
     default void afterRestore() throws IOException, InterruptedException {}
 
     /// Heads take connections from now on.
-    default void opened() {}
+    default void onListening() {}
 
     /// Registers its figures. Called once, after [#start].
-    default void measure(MetricRegistry meters) {}
+    default void registerMetrics(MetricRegistry meters) {}
 
     /// Figures for people, by name, made anew for each call; empty: the overview has none of this domain.
     default Map<String, Object> overview() {

@@ -50,7 +50,7 @@ final class BatchRef {
         return cached != null;
     }
 
-    void forgetBytes() {
+    void evictBytes() {
         cached = null;
     }
 }

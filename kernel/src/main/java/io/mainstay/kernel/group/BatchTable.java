@@ -11,80 +11,80 @@ import java.util.Arrays;
 final class BatchTable {
 
     /// Batches that share their arrays.
-    private static final int RUN = 256;
+    private static final int PAGE_SIZE = 256;
 
     /// Runs that follow one another, each but the last full. Replaced, never changed.
-    private static final class Runs {
+    private static final class PageList {
 
-        final Run[] all;
+        final Page[] all;
 
         /// How many batches of the first run the log does not have any more.
-        final int gone;
+        final int deleted;
 
-        Runs(Run[] all, int gone) {
+        PageList(Page[] all, int deleted) {
             this.all = all;
-            this.gone = gone;
+            this.deleted = deleted;
         }
 
-        int firstOf(int run) {
-            return run == 0 ? gone : 0;
+        int firstIndex(int page) {
+            return page == 0 ? deleted : 0;
         }
 
-        Run last() {
+        Page last() {
             return all[all.length - 1];
         }
     }
 
-    private static final Runs NONE = new Runs(new Run[0], 0);
+    private static final PageList NONE = new PageList(new Page[0], 0);
 
-    private volatile Runs runs = NONE;
+    private volatile PageList pages = NONE;
 
     boolean isEmpty() {
-        return runs.all.length == 0;
+        return pages.all.length == 0;
     }
 
     /// Adds one behind all others.
     void add(BatchRef batch) {
-        Runs present = runs;
-        if (present.all.length > 0 && present.last().size < RUN) {
-            present.last().add(batch);
+        PageList current = pages;
+        if (current.all.length > 0 && current.last().size < PAGE_SIZE) {
+            current.last().add(batch);
             return;
         }
-        Run begun = new Run();
-        begun.add(batch);
-        Run[] more = Arrays.copyOf(present.all, present.all.length + 1);
-        more[present.all.length] = begun;
-        runs = new Runs(more, present.gone);
+        Page newPage = new Page();
+        newPage.add(batch);
+        Page[] more = Arrays.copyOf(current.all, current.all.length + 1);
+        more[current.all.length] = newPage;
+        pages = new PageList(more, current.deleted);
     }
 
     /// The first batch that ends at `offset` or behind it, or `null`.
-    @Nullable BatchRef endingFrom(long offset) {
-        Runs present = runs;
-        int in = runWith(present, offset);
+    @Nullable BatchRef ceiling(long offset) {
+        PageList current = pages;
+        int in = pageIndexOf(current, offset);
         if (in < 0) {
             return null;
         }
-        Run run = present.all[in];
-        return run.batch(run.endingFrom(offset, present.firstOf(in)));
+        Page page = current.all[in];
+        return page.batch(page.ceiling(offset, current.firstIndex(in)));
     }
 
     @Nullable BatchRef first() {
-        return endingFrom(Long.MIN_VALUE);
+        return ceiling(Long.MIN_VALUE);
     }
 
     /// The first batch of control records that ends at `offset` or behind it, or `null`.
-    @Nullable BatchRef controlFrom(long offset) {
-        Runs present = runs;
-        int in = runWith(present, offset);
+    @Nullable BatchRef nextControlBatch(long offset) {
+        PageList current = pages;
+        int in = pageIndexOf(current, offset);
         if (in < 0) {
             return null;
         }
-        int at = present.all[in].endingFrom(offset, present.firstOf(in));
-        for (; in < present.all.length; in++, at = 0) {
-            Run run = present.all[in];
-            for (int size = run.size; at < size; at++) {
-                if (run.isControl(at)) {
-                    return run.batch(at);
+        int at = current.all[in].ceiling(offset, current.firstIndex(in));
+        for (; in < current.all.length; in++, at = 0) {
+            Page page = current.all[in];
+            for (int size = page.size; at < size; at++) {
+                if (page.isControl(at)) {
+                    return page.batch(at);
                 }
             }
         }
@@ -92,62 +92,62 @@ final class BatchTable {
     }
 
     /// The batch was applied: its bytes are read from the journal from now on. Apply thread, in order.
-    void applied(BatchRef batch) {
-        batch.forgetBytes();
-        Runs present = runs;
-        int in = runWith(present, batch.lastOffset);
+    void onApplied(BatchRef batch) {
+        batch.evictBytes();
+        PageList current = pages;
+        int in = pageIndexOf(current, batch.lastOffset);
         if (in >= 0) {
-            present.all[in].applied(batch.lastOffset, present.firstOf(in));
+            current.all[in].onApplied(batch.lastOffset, current.firstIndex(in));
         }
     }
 
     /// Removes the batches that end at `offset` or behind it.
-    void cutFrom(long offset) {
-        Runs present = runs;
-        int in = runWith(present, offset);
+    void truncateFrom(long offset) {
+        PageList current = pages;
+        int in = pageIndexOf(current, offset);
         if (in < 0) {
             return;
         }
-        int at = present.all[in].endingFrom(offset, present.firstOf(in));
-        boolean whole = at == present.firstOf(in);
-        Run[] left = Arrays.copyOf(present.all, whole ? in : in + 1);
+        int at = current.all[in].ceiling(offset, current.firstIndex(in));
+        boolean whole = at == current.firstIndex(in);
+        Page[] left = Arrays.copyOf(current.all, whole ? in : in + 1);
         if (!whole) {
             // Whoever reads the run goes on to see what was there.
-            left[in] = present.all[in].upTo(at);
+            left[in] = current.all[in].prefix(at);
         }
-        runs = left.length == 0 ? NONE : new Runs(left, present.gone);
+        pages = left.length == 0 ? NONE : new PageList(left, current.deleted);
     }
 
     /// Removes the batches that end before `offset`.
-    void cutBefore(long offset) {
-        Runs present = runs;
-        int in = runWith(present, offset);
-        runs =
+    void deleteBefore(long offset) {
+        PageList current = pages;
+        int in = pageIndexOf(current, offset);
+        pages =
                 in < 0
                         ? NONE
-                        : new Runs(
-                                Arrays.copyOfRange(present.all, in, present.all.length),
-                                present.all[in].endingFrom(offset, present.firstOf(in)));
+                        : new PageList(
+                                Arrays.copyOfRange(current.all, in, current.all.length),
+                                current.all[in].ceiling(offset, current.firstIndex(in)));
     }
 
     void clear() {
-        runs = NONE;
+        pages = NONE;
     }
 
     /// The first run with a batch that ends at `offset` or behind it, or -1.
-    private static int runWith(Runs runs, long offset) {
+    private static int pageIndexOf(PageList pages, long offset) {
         int low = 0;
-        int high = runs.all.length - 1;
-        if (high < 0 || runs.last().lastOffset() < offset) {
+        int high = pages.all.length - 1;
+        if (high < 0 || pages.last().lastOffset() < offset) {
             return -1;
         }
-        if (high > 0 && runs.all[high - 1].lastOffset() < offset) {
+        if (high > 0 && pages.all[high - 1].lastOffset() < offset) {
             // Who appends and who applies look here.
             return high;
         }
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (runs.all[middle].lastOffset() < offset) {
+            if (pages.all[middle].lastOffset() < offset) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -157,17 +157,17 @@ final class BatchTable {
     }
 
     /// Numbers of up to [#RUN] batches. They are written before `size`, which makes them visible.
-    private static final class Run {
+    private static final class Page {
 
-        private final long[] baseOffsets = new long[RUN];
-        private final long[] lastOffsets = new long[RUN];
-        private final long[] recordEnds = new long[RUN];
+        private final long[] baseOffsets = new long[PAGE_SIZE];
+        private final long[] lastOffsets = new long[PAGE_SIZE];
+        private final long[] recordEnds = new long[PAGE_SIZE];
 
         /// Epoch (32 bits), whether it is of control records (1), bytes (31).
-        private final long[] others = new long[RUN];
+        private final long[] attributes = new long[PAGE_SIZE];
 
         /// Those whose bytes are in memory; `null` when there will be none.
-        private volatile BatchRef @Nullable [] inMemory = new BatchRef[RUN];
+        private volatile BatchRef @Nullable [] inMemory = new BatchRef[PAGE_SIZE];
 
         private volatile int size;
 
@@ -176,10 +176,10 @@ final class BatchTable {
             baseOffsets[at] = batch.baseOffset;
             lastOffsets[at] = batch.lastOffset;
             recordEnds[at] = batch.recordEnd;
-            others[at] = (long) batch.epoch << 32 | (batch.control ? 1L << 31 : 0) | batch.bytes;
-            BatchRef[] kept = inMemory;
-            if (kept != null && batch.isInMemory()) {
-                kept[at] = batch;
+            attributes[at] = (long) batch.epoch << 32 | (batch.control ? 1L << 31 : 0) | batch.bytes;
+            BatchRef[] cachedBatches = inMemory;
+            if (cachedBatches != null && batch.isInMemory()) {
+                cachedBatches[at] = batch;
             }
             size = at + 1;
         }
@@ -189,11 +189,11 @@ final class BatchTable {
         }
 
         boolean isControl(int at) {
-            return (others[at] & 1L << 31) != 0;
+            return (attributes[at] & 1L << 31) != 0;
         }
 
         /// The first from `from` on that ends at `offset` or behind it; there is one.
-        int endingFrom(long offset, int from) {
+        int ceiling(long offset, int from) {
             int low = from;
             int high = size - 1;
             while (low < high) {
@@ -208,36 +208,36 @@ final class BatchTable {
         }
 
         BatchRef batch(int at) {
-            BatchRef[] kept = inMemory;
-            BatchRef batch = kept == null ? null : kept[at];
+            BatchRef[] cachedBatches = inMemory;
+            BatchRef batch = cachedBatches == null ? null : cachedBatches[at];
             return batch != null
                     ? batch
                     : new BatchRef(
                             baseOffsets[at],
                             lastOffsets[at],
-                            (int) (others[at] >> 32),
+                            (int) (attributes[at] >> 32),
                             isControl(at),
                             recordEnds[at],
-                            (int) others[at] & Integer.MAX_VALUE,
+                            (int) attributes[at] & Integer.MAX_VALUE,
                             null);
         }
 
         /// @param from see [#endingFrom]
-        void applied(long lastOffset, int from) {
-            int at = endingFrom(lastOffset, from);
-            BatchRef[] kept = inMemory;
+        void onApplied(long lastOffset, int from) {
+            int at = ceiling(lastOffset, from);
+            BatchRef[] cachedBatches = inMemory;
             // The log may have begun anew at a snapshot meanwhile.
-            if (kept != null && lastOffsets[at] == lastOffset) {
-                kept[at] = null;
-                if (at == RUN - 1) {
+            if (cachedBatches != null && lastOffsets[at] == lastOffset) {
+                cachedBatches[at] = null;
+                if (at == PAGE_SIZE - 1) {
                     inMemory = null;
                 }
             }
         }
 
         /// The same without what stands at `end` and behind it.
-        Run upTo(int end) {
-            Run part = new Run();
+        Page prefix(int end) {
+            Page part = new Page();
             for (int at = 0; at < end; at++) {
                 part.add(batch(at));
             }

@@ -9,30 +9,30 @@ import java.util.concurrent.CompletionStage;
 public interface BulkLink {
 
     /// The most bytes of an answer.
-    int ANSWER_BYTES = (1 << 20) + 4_096;
+    int MAX_RESPONSE_BYTES = (1 << 20) + 4_096;
 
     /// The link of a node that has no peers.
     BulkLink NONE =
             new BulkLink() {
                 @Override
-                public CompletionStage<ByteBuffer> ask(int node, ByteBuffer request) {
+                public CompletionStage<ByteBuffer> request(int node, ByteBuffer request) {
                     return CompletableFuture.failedFuture(
                             new IOException("there is no link to node " + node));
                 }
 
                 @Override
-                public void serve(Handler handler) {}
+                public void setHandler(Handler handler) {}
             };
 
     /// Asks `node`. Any thread; never blocks. The answer, or a failure within some seconds, comes on any thread.
-    CompletionStage<ByteBuffer> ask(int node, ByteBuffer request);
+    CompletionStage<ByteBuffer> request(int node, ByteBuffer request);
 
     /// Says who answers on this node. Once, before anybody asks.
-    void serve(Handler handler);
+    void setHandler(Handler handler);
 
     /// Answers other nodes.
     interface Handler {
         /// `node` asks. Returns at once; whatever takes time is done elsewhere.
-        CompletionStage<ByteBuffer> asked(int node, ByteBuffer request);
+        CompletionStage<ByteBuffer> onRequest(int node, ByteBuffer request);
     }
 }

@@ -32,26 +32,26 @@ public final class CommandBatcher<R> {
     private static final ByteBuffer NO_HEAD = ByteBuffer.allocate(0);
 
     /// Of a proposal whose memory is used again.
-    private static final int LARGE_BYTES = 4 << 10;
+    private static final int MIN_REUSED_BUFFER_BYTES = 4 << 10;
 
     /// For the proposal that is under way and the one that is open.
-    private static final int MOST_ROOMS = 2;
+    private static final int MAX_SPARE_BUFFERS = 2;
 
     /// Commands that go to the log together, and who waits for each.
     private static final class Batch<R> {
-        private final Way way;
+        private final Mode mode;
         private final List<Consumer<R>> done = new ArrayList<>();
         private final List<Chain> chains = new ArrayList<>();
         private final Proposal proposal;
         private int bytes;
 
         /// How much of it the group commit knows of.
-        private int toldCommands;
+        private int reportedCommands;
 
-        private int toldBytes;
+        private int reportedBytes;
 
-        Batch(Way way, Function<Batch<R>, Proposal> proposal) {
-            this.way = way;
+        Batch(Mode mode, Function<Batch<R>, Proposal> proposal) {
+            this.mode = mode;
             this.proposal = proposal.apply(this);
         }
     }
@@ -62,28 +62,28 @@ public final class CommandBatcher<R> {
         private volatile boolean broken;
     }
 
-    private static final Outcome.Refused BROKEN =
-            new Outcome.Refused(
-                    Outcome.Reason.UNAVAILABLE,
+    private static final ProposalOutcome.Rejected CHAIN_BROKEN =
+            new ProposalOutcome.Rejected(
+                    ProposalOutcome.Reason.UNAVAILABLE,
                     "A change before this one was not made; try again.");
 
     /// Into the log. One proposal holds commands of one way, because the group takes or refuses it as a whole.
-    private enum Way {
+    private enum Mode {
         /// Through whoever leads.
-        SUBMITTED,
+        SUBMIT,
         /// As above, also when the disk is full.
-        FREEING,
+        SUBMIT_FREEING,
         /// As above, but only if this node leads.
-        DECIDED,
+        PROPOSE_FREEING,
         /// Only if this node leads, and not when the disk is full.
-        PROPOSED
+        PROPOSE
     }
 
     /// What a domain answers where there is no reply of its machine.
-    public interface Unanswered<R> {
+    public interface FailureReplyFactory<R> {
 
         /// The command is not in the log and never will be; trying again is safe.
-        R refused(Outcome.Refused refused);
+        R rejected(ProposalOutcome.Rejected rejected);
 
         /// It may or may not have happened.
         R unknown(String message);
@@ -91,32 +91,32 @@ public final class CommandBatcher<R> {
 
     private final RaftGroup group;
     private final MachineId machine;
-    private final Unanswered<R> unanswered;
+    private final FailureReplyFactory<R> failures;
 
     /// Proposals that wait, of which the last is open for more. Guarded by itself.
     private final ArrayDeque<Batch<R>> waiting = new ArrayDeque<>();
 
     /// Bytes of the last one that left: the next ones are likely to be as large. Guarded by `waiting`.
-    private int usualBytes;
+    private int expectedBytes;
 
     /// Memory of large proposals that were applied, for the next ones. Guarded by `waiting`.
-    private final ArrayDeque<ByteBuffer> rooms = new ArrayDeque<>(MOST_ROOMS);
+    private final ArrayDeque<ByteBuffer> spareBuffers = new ArrayDeque<>(MAX_SPARE_BUFFERS);
 
-    private final PendingBytes pending;
+    private final PendingBytesLimiter pending;
     private final LargeCommands large;
-    private final AtomicInteger turns = new AtomicInteger();
+    private final AtomicInteger drainRequests = new AtomicInteger();
 
     /// Guarded by `waiting`.
-    private boolean underWay;
+    private boolean inFlight;
 
     /// @param maxPendingBytes of commands that wait or are under way; more are refused
     public CommandBatcher(
-            RaftGroup group, MachineId machine, long maxPendingBytes, Unanswered<R> unanswered) {
+            RaftGroup group, MachineId machine, long maxPendingBytes, FailureReplyFactory<R> failures) {
         this.group = group;
         this.machine = machine;
-        this.unanswered = unanswered;
+        this.failures = failures;
         this.large = group.largeCommands();
-        this.pending = new PendingBytes(maxPendingBytes);
+        this.pending = new PendingBytesLimiter(maxPendingBytes);
     }
 
     /// For what clients ask for: it happens whoever leads the group, see [RaftGroup#submit]. Never blocks. `done` is called once, on the group's apply or driver thread or on this one; the machine's views show the change then.
@@ -124,43 +124,43 @@ public final class CommandBatcher<R> {
     /// @param level of the command's form
     /// @param freeing takes away rather than adds, so it is taken when the disk is full
     public void submit(int level, ByteBuffer command, boolean freeing, Consumer<R> done) {
-        add(level, command, freeing ? Way.FREEING : Way.SUBMITTED, done);
+        add(level, command, freeing ? Mode.SUBMIT_FREEING : Mode.SUBMIT, done);
     }
 
     /// As [#submit(int,ByteBuffer,boolean,Consumer)], behind the others of its chain.
     public void submit(
             Chain chain, int level, ByteBuffer command, boolean freeing, Consumer<R> done) {
         if (chain.broken) {
-            done.accept(unanswered.refused(BROKEN));
+            done.accept(failures.rejected(CHAIN_BROKEN));
         } else {
-            Way way = freeing ? Way.FREEING : Way.SUBMITTED;
-            add(level, command.remaining(), to -> to.put(command.duplicate()), way, chain, done);
+            Mode mode = freeing ? Mode.SUBMIT_FREEING : Mode.SUBMIT;
+            add(level, command.remaining(), to -> to.put(command.duplicate()), mode, chain, done);
         }
     }
 
     /// For who can hold its clients back in place of having them refused: whether a command is welcome now.
     ///
     /// @param later runs once when it is again, if this says no; on the group's apply or driver thread, or on one that asks
-    public boolean hasRoom(Runnable later) {
-        return pending.hasRoom(later);
+    public boolean hasCapacity(Runnable onCapacity) {
+        return pending.hasCapacity(onCapacity);
     }
 
     /// For what the node decides by itself because it leads the group, and what only takes away: refused if another one leads by now, which may know better.
-    public void decide(int level, ByteBuffer command, Consumer<R> done) {
-        add(level, command, Way.DECIDED, done);
+    public void proposeFreeing(int level, ByteBuffer command, Consumer<R> done) {
+        add(level, command, Mode.PROPOSE_FREEING, done);
     }
 
     /// For what the node decides by itself because it leads the group, and what takes room: refused if another one leads by now, or the disk is full.
     public void propose(int level, ByteBuffer command, Consumer<R> done) {
-        add(level, command, Way.PROPOSED, done);
+        add(level, command, Mode.PROPOSE, done);
     }
 
     /// As [#submit(int,ByteBuffer,boolean,Consumer)], for a command that is large: it is written where the log takes it from, which spares a copy.
     ///
     /// @param bytes of the command
     /// @param written writes so many bytes into the buffer that it gets, at once and without an error: others wait
-    public void submit(int level, int bytes, Consumer<ByteBuffer> written, Consumer<R> done) {
-        add(level, bytes, written, Way.SUBMITTED, null, done);
+    public void submit(int level, int bytes, Consumer<ByteBuffer> writer, Consumer<R> done) {
+        add(level, bytes, writer, Mode.SUBMIT, null, done);
     }
 
     /// Max bytes of a command at the cluster's present format level. Callers check sizes that
@@ -175,32 +175,32 @@ public final class CommandBatcher<R> {
     /// @param head at most [LargeCommands#MAX_HEAD_BYTES]; copied
     /// @param body called at once if there is memory for `bodyBytes`, else never; nobody may change
     ///     the buffer that it returns afterwards
-    public void submitWithBody(
+    public void submitWithPayload(
             int level,
             ByteBuffer head,
-            int bodyBytes,
-            Supplier<ByteBuffer> body,
+            int payloadBytes,
+            Supplier<ByteBuffer> payload,
             Consumer<R> done) {
-        addLarge(level, head, true, bodyBytes, body, Way.SUBMITTED, null, done);
+        addLarge(level, head, true, payloadBytes, payload, Mode.SUBMIT, null, done);
     }
 
     /// As [#submitWithBody], under the conditions of [#propose]. For background work that writes one
     /// body at a time: it is never rejected for lack of memory, so clients cannot starve it.
-    public void proposeWithBody(int level, ByteBuffer head, ByteBuffer body, Consumer<R> done) {
-        addLarge(level, head, true, body.remaining(), () -> body, Way.PROPOSED, null, done);
+    public void proposeWithPayload(int level, ByteBuffer head, ByteBuffer payload, Consumer<R> done) {
+        addLarge(level, head, true, payload.remaining(), () -> payload, Mode.PROPOSE, null, done);
     }
 
     private void addLarge(
             int level,
             ByteBuffer head,
-            boolean isBody,
+            boolean isStored,
             int bytes,
             Supplier<ByteBuffer> payload,
-            Way way,
+            Mode mode,
             @Nullable Chain chain,
             Consumer<R> done) {
         Check.that(bytes <= LargeCommands.MAX_BYTES, "a command of %d bytes", bytes);
-        if (isBody && way == Way.PROPOSED) {
+        if (isStored && mode == Mode.PROPOSE) {
             large.reserveAnyway(bytes);
         } else if (!large.reserve(bytes)) {
             reject(large.overloaded(bytes), chain, done);
@@ -208,18 +208,18 @@ public final class CommandBatcher<R> {
         }
         Batch<R> batch;
         try {
-            LargePayload made = new LargePayload(payload.get().slice(), isBody);
-            Check.that(made.length() == bytes, "%d bytes, declared: %d", made.length(), bytes);
+            LargePayload largePayload = new LargePayload(payload.get().slice(), isStored);
+            Check.that(largePayload.length() == bytes, "%d bytes, declared: %d", largePayload.length(), bytes);
             batch =
                     new Batch<>(
-                            way,
-                            its ->
+                            mode,
+                            owner ->
                                     Proposal.large(
-                                            outcome -> completed(its, outcome),
+                                            outcome -> onComplete(owner, outcome),
                                             machine,
                                             level,
                                             head,
-                                            made));
+                                            largePayload));
         } catch (OutOfMemoryError e) {
             large.release(bytes);
             reject(large.overloaded(bytes), chain, done);
@@ -235,52 +235,52 @@ public final class CommandBatcher<R> {
         synchronized (waiting) {
             waiting.add(batch);
         }
-        turn();
+        drain();
     }
 
-    private void reject(Outcome.Refused why, @Nullable Chain chain, Consumer<R> done) {
+    private void reject(ProposalOutcome.Rejected rejection, @Nullable Chain chain, Consumer<R> done) {
         if (chain != null) {
             chain.broken = true;
         }
-        done.accept(unanswered.refused(why));
+        done.accept(failures.rejected(rejection));
     }
 
-    private void add(int level, ByteBuffer command, Way way, Consumer<R> done) {
-        add(level, command.remaining(), to -> to.put(command.duplicate()), way, null, done);
+    private void add(int level, ByteBuffer command, Mode mode, Consumer<R> done) {
+        add(level, command.remaining(), to -> to.put(command.duplicate()), mode, null, done);
     }
 
     private void add(
             int level,
             int bytes,
-            Consumer<ByteBuffer> written,
-            Way way,
+            Consumer<ByteBuffer> writer,
+            Mode mode,
             @Nullable Chain chain,
             Consumer<R> done) {
         if (bytes > MAX_SMALL_COMMAND_BYTES) {
             Supplier<ByteBuffer> copy =
                     () -> {
                         ByteBuffer command = ByteBuffer.allocate(bytes);
-                        written.accept(command.duplicate());
+                        writer.accept(command.duplicate());
                         return command;
                     };
-            addLarge(level, NO_HEAD, false, bytes, copy, way, chain, done);
+            addLarge(level, NO_HEAD, false, bytes, copy, mode, chain, done);
             return;
         }
-        if (!pending.take(bytes)) {
+        if (!pending.tryAcquire(bytes)) {
             reject(
-                    new Outcome.Refused(
-                            Outcome.Reason.OVERLOADED,
+                    new ProposalOutcome.Rejected(
+                            ProposalOutcome.Reason.OVERLOADED,
                             "More than %d bytes of changes are waiting; try again."
-                                    .formatted(pending.most())),
+                                    .formatted(pending.max())),
                     chain,
                     done);
             return;
         }
         synchronized (waiting) {
             Batch<R> last = waiting.peekLast();
-            boolean fits = last != null && last.way == way && last.proposal.fits(bytes);
-            Batch<R> open = fits ? last : new Batch<>(way, batch -> proposal(batch, bytes));
-            written.accept(open.proposal.begin(machine, level, bytes));
+            boolean fits = last != null && last.mode == mode && last.proposal.fits(bytes);
+            Batch<R> open = fits ? last : new Batch<>(mode, batch -> newProposal(batch, bytes));
+            writer.accept(open.proposal.addInPlace(machine, level, bytes));
             open.done.add(done);
             open.bytes += bytes;
             if (chain != null) {
@@ -290,28 +290,28 @@ public final class CommandBatcher<R> {
                 waiting.add(open);
             }
         }
-        turn();
+        drain();
     }
 
-    private Proposal proposal(Batch<R> batch, int firstBytes) {
-        Proposal.Completion completion = outcome -> completed(batch, outcome);
-        ByteBuffer room = rooms.poll();
-        return room == null
+    private Proposal newProposal(Batch<R> batch, int firstBytes) {
+        Proposal.Completion completion = outcome -> onComplete(batch, outcome);
+        ByteBuffer buffer = spareBuffers.poll();
+        return buffer == null
                 ? new Proposal(
                         Durability.QUORUM_FSYNC,
                         completion,
-                        Math.max(usualBytes, Proposal.COMMAND_HEADER_BYTES + firstBytes))
-                : new Proposal(Durability.QUORUM_FSYNC, completion, room);
+                        Math.max(expectedBytes, Proposal.COMMAND_HEADER_BYTES + firstBytes))
+                : new Proposal(Durability.QUORUM_FSYNC, completion, buffer);
     }
 
-    private void turn() {
-        if (turns.getAndIncrement() != 0) {
+    private void drain() {
+        if (drainRequests.getAndIncrement() != 0) {
             return;
         }
         int merged = 1;
         do {
             offerNext();
-            merged = turns.addAndGet(-merged);
+            merged = drainRequests.addAndGet(-merged);
         } while (merged != 0);
     }
 
@@ -322,20 +322,20 @@ public final class CommandBatcher<R> {
         int bytes;
         synchronized (waiting) {
             Batch<R> next = waiting.peek();
-            if (underWay || next == null) {
+            if (inFlight || next == null) {
                 return;
             }
-            joins = next.toldCommands == 0;
-            commands = next.done.size() - next.toldCommands;
-            next.toldCommands += commands;
+            joins = next.reportedCommands == 0;
+            commands = next.done.size() - next.reportedCommands;
+            next.reportedCommands += commands;
             // One that takes nothing more has nothing to wait for.
-            bytes = waiting.size() > 1 ? Proposal.MAX_BYTES : next.bytes - next.toldBytes;
-            next.toldBytes = next.bytes;
+            bytes = waiting.size() > 1 ? Proposal.MAX_BYTES : next.bytes - next.reportedBytes;
+            next.reportedBytes = next.bytes;
         }
         if (joins) {
-            group.commit().join(commands, bytes, this::proposeNext);
+            group.groupCommit().join(commands, bytes, this::proposeNext);
         } else {
-            group.commit().grew(commands, bytes);
+            group.groupCommit().onMoreCommands(commands, bytes);
         }
     }
 
@@ -343,49 +343,49 @@ public final class CommandBatcher<R> {
         Batch<R> next;
         synchronized (waiting) {
             next = waiting.remove();
-            usualBytes = next.proposal.bytes();
-            underWay = true;
+            expectedBytes = next.proposal.bytes();
+            inFlight = true;
         }
         for (Chain chain : next.chains) {
             if (chain.broken) {
-                completed(next, BROKEN);
+                onComplete(next, CHAIN_BROKEN);
                 return;
             }
         }
-        switch (next.way) {
-            case SUBMITTED -> group.submit(next.proposal, false);
-            case FREEING -> group.submit(next.proposal, true);
-            case DECIDED -> group.proposeFreeing(next.proposal);
-            case PROPOSED -> group.propose(next.proposal);
+        switch (next.mode) {
+            case SUBMIT -> group.submit(next.proposal, false);
+            case SUBMIT_FREEING -> group.submit(next.proposal, true);
+            case PROPOSE_FREEING -> group.proposeFreeing(next.proposal);
+            case PROPOSE -> group.propose(next.proposal);
         }
     }
 
-    private void completed(Batch<R> batch, Outcome outcome) {
-        if (!(outcome instanceof Outcome.Applied)) {
+    private void onComplete(Batch<R> batch, ProposalOutcome outcome) {
+        if (!(outcome instanceof ProposalOutcome.Applied)) {
             batch.chains.forEach(chain -> chain.broken = true);
         }
-        pending.giveBack(batch.bytes);
+        pending.release(batch.bytes);
         LargePayload payload = batch.proposal.payload();
         if (payload != null) {
             large.release(payload.length());
         }
         for (int i = 0; i < batch.done.size(); i++) {
-            answer(batch.done.get(i), outcomeOf(outcome, i));
+            deliver(batch.done.get(i), replyOf(outcome, i));
         }
-        group.commit().answered();
+        group.groupCommit().onRepliesSent();
         synchronized (waiting) {
-            underWay = false;
+            inFlight = false;
             // After any other outcome the log may still want its bytes.
-            if (outcome instanceof Outcome.Applied
-                    && batch.bytes >= LARGE_BYTES
-                    && rooms.size() < MOST_ROOMS) {
-                rooms.add(batch.proposal.room());
+            if (outcome instanceof ProposalOutcome.Applied
+                    && batch.bytes >= MIN_REUSED_BUFFER_BYTES
+                    && spareBuffers.size() < MAX_SPARE_BUFFERS) {
+                spareBuffers.add(batch.proposal.buffer());
             }
         }
-        turn();
+        drain();
     }
 
-    private static <R> void answer(Consumer<R> done, R outcome) {
+    private static <R> void deliver(Consumer<R> done, R outcome) {
         try {
             done.accept(outcome);
         } catch (RuntimeException e) {
@@ -395,13 +395,13 @@ public final class CommandBatcher<R> {
     }
 
     @SuppressWarnings("unchecked") // what the machine replies
-    private R outcomeOf(Outcome outcome, int index) {
+    private R replyOf(ProposalOutcome outcome, int index) {
         return switch (outcome) {
-            case Outcome.Applied applied -> (R) applied.replies().get(index);
-            case Outcome.Accepted _ ->
-                    unanswered.unknown("The change is stored but not yet applied.");
-            case Outcome.Refused refused -> unanswered.refused(refused);
-            case Outcome.Unknown unknown -> unanswered.unknown(unknown.message());
+            case ProposalOutcome.Applied applied -> (R) applied.replies().get(index);
+            case ProposalOutcome.Accepted _ ->
+                    failures.unknown("The change is stored but not yet applied.");
+            case ProposalOutcome.Rejected rejected -> failures.rejected(rejected);
+            case ProposalOutcome.Unknown unknown -> failures.unknown(unknown.message());
         };
     }
 }

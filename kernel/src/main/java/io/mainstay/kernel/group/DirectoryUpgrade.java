@@ -43,45 +43,45 @@ final class DirectoryUpgrade {
         this.identity = identity;
     }
 
-    static boolean isDue(NodeIdentity identity) {
+    static boolean isRequired(NodeIdentity identity) {
         return identity.format() < NodeIdentity.FORMAT;
     }
 
     /// Removes what an upgrade wrote that did not come to its end. Before the groups' parts are made.
-    void clear(List<GroupInfo> groups) throws IOException {
+    void deleteLeftovers(List<GroupInfo> groups) throws IOException {
         for (GroupInfo group : groups) {
             if (isNew(group)) {
-                Snapshots.deleteAll(disk, group.id());
+                SnapshotStore.deleteAll(disk, group.id());
             }
         }
     }
 
     private static boolean isNew(GroupInfo group) {
-        return group.kind() == GroupKind.SERVICES || group.kind().isOfOneNode();
+        return group.kind() == GroupKind.SERVICES || group.kind().isNodeLocal();
     }
 
     /// After the journal was replayed into `parts`; when it returns the directory has the new format.
-    void run(Map<Integer, GroupParts> parts, Voters founders, MovedState moved) throws IOException {
+    void run(Map<Integer, GroupStorage> storage, InitialVoters initialVoters, StateMigration migration) throws IOException {
         LOG.info(
                 "the data directory is of an earlier release and is brought to format {}",
                 NodeIdentity.FORMAT);
         long end = 0;
         long timeMs = 0;
-        for (GroupParts old : parts.values()) {
+        for (GroupStorage old : storage.values()) {
             GroupInfo group = GroupInfo.of(old.id());
             if (!isNew(group)) {
                 old.log().truncateToLatestSnapshot();
-                timeMs = Math.max(timeMs, read(old, moved.from(group)));
+                timeMs = Math.max(timeMs, replayInto(old, migration.sources(group)));
                 end = Math.max(end, old.log().endOffset().offset());
             }
         }
-        for (GroupParts fresh : parts.values()) {
-            GroupInfo group = GroupInfo.of(fresh.id());
+        for (GroupStorage newGroup : storage.values()) {
+            GroupInfo group = GroupInfo.of(newGroup.id());
             if (group.kind() == GroupKind.SERVICES) {
                 OffsetAndEpoch id = new OffsetAndEpoch(end + 1, FIRST_TERM);
-                Machines machines = new Machines(moved.into(group));
-                fresh.snapshots().writeState(id, timeMs, 0, machines::snapshot);
-                fresh.beginAt(id, founders);
+                StateMachineSet machines = new StateMachineSet(migration.targets(group));
+                newGroup.snapshots().writeState(id, timeMs, 0, machines::snapshot);
+                newGroup.writeInitialSnapshot(id, initialVoters);
             }
         }
         identity.write(disk);
@@ -90,28 +90,28 @@ final class DirectoryUpgrade {
 
     /// Gives `machines` what the group's snapshot and log say to them, and returns the time of the last entry. The log of a lone voter is committed up to
     /// its end.
-    private long read(GroupParts old, List<StateMachine<?, ?>> machines) throws IOException {
+    private long replayInto(GroupStorage old, List<StateMachine<?, ?>> machines) throws IOException {
         if (machines.isEmpty() || old.snapshots().latest().isEmpty()) {
             return 0;
         }
-        Machines reading = Machines.reading(machines);
+        StateMachineSet readers = StateMachineSet.subset(machines);
         OffsetAndEpoch id = old.snapshots().latestFor(old.log().startOffset());
-        Snapshots.State state = old.snapshots().readState(id);
-        reading.restore(state.machines());
+        SnapshotStore.State state = old.snapshots().readState(id);
+        readers.restore(state.machines());
         long timeMs = state.timeMs();
-        BatchRef ref = old.log().batchWith(id.offset());
+        BatchRef ref = old.log().batchContaining(id.offset());
         while (ref != null) {
             if (!ref.control) {
                 for (RecordBatch batch : ref.records(journal).batches()) {
                     for (Record record : batch) {
                         ByteBuffer entry = record.value();
-                        timeMs = Entry.timeMs(entry);
-                        reading.apply(
+                        timeMs = LogEntryCodec.timeMs(entry);
+                        readers.apply(
                                 record.offset(), 0, entry, new ArrayList<>(), new ArrayList<>());
                     }
                 }
             }
-            ref = old.log().batchWith(ref.lastOffset + 1);
+            ref = old.log().batchContaining(ref.lastOffset + 1);
         }
         return timeMs;
     }

@@ -7,5 +7,5 @@ public enum DiskQuorum {
     /// The other voters that respond and have space are a majority, so they can take over.
     OTHERS_HAVE_SPACE,
     /// Every possible majority includes a node that is low on disk.
-    MOST_ARE_LOW
+    MAJORITY_IS_LOW
 }

@@ -59,12 +59,12 @@ final class EngineAccess {
     private static final VarHandle NEXT_OFFSET =
             field(KRaftControlRecordStateMachine.class, "nextOffset", long.class);
 
-    private static final VarHandle HAS_HEARD =
+    private static final VarHandle HAS_FETCHED =
             field(FollowerState.class, "hasFetchedFromLeader", boolean.class);
     private static final VarHandle LISTENERS =
             field(KafkaRaftClient.class, "listenerContexts", Map.class);
-    private static final VarHandle GIVEN = field(listenerContext(), "lastSent", BatchReader.class);
-    private static final VarHandle GIVEN_UP_TO = field(listenerContext(), "nextOffset", long.class);
+    private static final VarHandle LAST_SENT = field(listenerContext(), "lastSent", BatchReader.class);
+    private static final VarHandle LISTENER_NEXT_OFFSET = field(listenerContext(), "nextOffset", long.class);
 
     private static final VarHandle VOTER_STATES =
             field(LeaderState.class, "voterStates", Map.class);
@@ -163,10 +163,10 @@ final class EngineAccess {
     }
 
     /// A leader throws when somebody follows it who was a voter when it was asked and is none any more.
-    static boolean isOfFormerVoter(RaftMessage message, KafkaRaftClient<?> client) {
-        return message instanceof RaftResponse.Inbound answer
-                && answer.data() instanceof BeginQuorumEpochResponseData
-                && !voters(client).contains(answer.source().id());
+    static boolean isFromFormerVoter(RaftMessage message, KafkaRaftClient<?> client) {
+        return message instanceof RaftResponse.Inbound response
+                && response.data() instanceof BeginQuorumEpochResponseData
+                && !voters(client).contains(response.source().id());
     }
 
     /// A follower that has ever heard its leader refuses who asks whether it would have its vote. One that does not know yet that it is a voter would go on so for
@@ -174,12 +174,12 @@ final class EngineAccess {
     ///
     /// @param candidate who asks
     /// @param nowMs of the engine's clock
-    static void forgetSilentLeader(KafkaRaftClient<?> client, int candidate, long nowMs) {
+    static void forgetUnreachableLeader(KafkaRaftClient<?> client, int candidate, long nowMs) {
         QuorumState quorum = quorum(client);
         if (quorum.isFollower()) {
             FollowerState follower = quorum.followerStateOrThrow();
             if (follower.leaderId() == candidate || follower.hasFetchTimeoutExpired(nowMs)) {
-                HAS_HEARD.setVolatile(follower, false);
+                HAS_FETCHED.setVolatile(follower, false);
             }
         }
     }
@@ -188,13 +188,13 @@ final class EngineAccess {
     /// votes follows the last leader again for a while, and hears nothing of it.
     ///
     /// @param nowMs of the engine's clock
-    static boolean hearsLeader(KafkaRaftClient<?> client, long nowMs) {
+    static boolean hasLiveLeader(KafkaRaftClient<?> client, long nowMs) {
         QuorumState quorum = quorum(client);
         if (!quorum.isFollower()) {
             return quorum.isLeader();
         }
         FollowerState follower = quorum.followerStateOrThrow();
-        return (boolean) HAS_HEARD.getVolatile(follower) && !follower.hasFetchTimeoutExpired(nowMs);
+        return (boolean) HAS_FETCHED.getVolatile(follower) && !follower.hasFetchTimeoutExpired(nowMs);
     }
 
     private static KRaftControlRecordStateMachine controlRecords(KafkaRaftClient<?> client) {
@@ -205,16 +205,16 @@ final class EngineAccess {
     /// that is written again at those offsets.
     ///
     /// @param end the new end of the log, or -1 if the log begins anew at a snapshot, which must be read then
-    static void cutControlRecords(KafkaRaftClient<?> client, long end) {
-        cutControlRecords(controlRecords(client), end);
+    static void rewindControlRecords(KafkaRaftClient<?> client, long end) {
+        rewindControlRecords(controlRecords(client), end);
     }
 
-    static void cutControlRecords(KRaftControlRecordStateMachine records, long end) {
+    static void rewindControlRecords(KRaftControlRecordStateMachine records, long end) {
         NEXT_OFFSET.setVolatile(records, Math.min((long) NEXT_OFFSET.getVolatile(records), end));
     }
 
     /// Spares the engine's reader of control records to look for some where there are none: each time it would be given a batch that is made up for it.
-    static void passControlRecords(KafkaRaftClient<?> client, long from, long to) {
+    static void skipControlRecords(KafkaRaftClient<?> client, long from, long to) {
         KRaftControlRecordStateMachine records = controlRecords(client);
         if ((long) NEXT_OFFSET.getVolatile(records) == from) {
             NEXT_OFFSET.setVolatile(records, to);
@@ -223,9 +223,9 @@ final class EngineAccess {
 
     /// The engine hands over no more of what is committed: as long as a listener has a batch whose end is not known, it gets no other. That batch would be made for
     /// nobody, and the engine polled once more for it.
-    static void withholdCommits(
+    static void pauseCommits(
             KafkaRaftClient<ByteBuffer> client, RaftClient.Listener<ByteBuffer> listener) {
-        GIVEN.setVolatile(contextOf(client, listener), (BatchReader<?>) new EndlessBatch());
+        LAST_SENT.setVolatile(contextOf(client, listener), (BatchReader<?>) new UnboundedBatchReader());
     }
 
     /// The reverse of [#withholdCommits]: a member learns that it leads only when its listener has everything before.
@@ -236,9 +236,9 @@ final class EngineAccess {
             RaftClient.Listener<ByteBuffer> listener,
             long committedEnd) {
         Object context = contextOf(client, listener);
-        if (GIVEN.getVolatile(context) instanceof EndlessBatch) {
-            GIVEN_UP_TO.setVolatile(context, committedEnd);
-            GIVEN.setVolatile(context, (BatchReader<?>) null);
+        if (LAST_SENT.getVolatile(context) instanceof UnboundedBatchReader) {
+            LISTENER_NEXT_OFFSET.setVolatile(context, committedEnd);
+            LAST_SENT.setVolatile(context, (BatchReader<?>) null);
         }
     }
 
@@ -248,7 +248,7 @@ final class EngineAccess {
                 ((Map<?, ?>) LISTENERS.get(client)).get(listener), "a listener that is unknown");
     }
 
-    private static final class EndlessBatch implements BatchReader<ByteBuffer> {
+    private static final class UnboundedBatchReader implements BatchReader<ByteBuffer> {
 
         @Override
         public long baseOffset() {
@@ -282,9 +282,9 @@ final class EngineAccess {
             RaftMessageQueue queue,
             RaftLog log,
             MemoryPool memoryPool,
-            EngineTime time,
+            EngineClock time,
             ExpirationService expirations,
-            EngineTimes times,
+            EngineTimeouts timeouts,
             String clusterId,
             Endpoints endpoints,
             Collection<InetSocketAddress> bootstrap,
@@ -302,7 +302,7 @@ final class EngineAccess {
                             memoryPool,
                             (Time) time,
                             expirations,
-                            times.parkMs(),
+                            timeouts.fetchMaxWaitMs(),
                             true,
                             clusterId,
                             bootstrap,
@@ -310,7 +310,7 @@ final class EngineAccess {
                             KRAFT_VERSIONS,
                             new LogContext("[" + name + "] "),
                             Random.from(random),
-                            quorumConfig(times));
+                            quorumConfig(timeouts));
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
@@ -318,7 +318,7 @@ final class EngineAccess {
         }
     }
 
-    private static QuorumConfig quorumConfig(EngineTimes times) {
+    private static QuorumConfig quorumConfig(EngineTimeouts timeouts) {
         return new QuorumConfig(
                 new AbstractConfig(
                         QuorumConfig.CONFIG_DEF,
@@ -326,13 +326,13 @@ final class EngineAccess {
                                 QuorumConfig.QUORUM_LINGER_MS_CONFIG,
                                 0,
                                 QuorumConfig.QUORUM_FETCH_TIMEOUT_MS_CONFIG,
-                                times.fetchMs(),
+                                timeouts.fetchMs(),
                                 QuorumConfig.QUORUM_ELECTION_TIMEOUT_MS_CONFIG,
-                                times.electionMs(),
+                                timeouts.electionMs(),
                                 QuorumConfig.QUORUM_ELECTION_BACKOFF_MAX_MS_CONFIG,
-                                times.electionMs(),
+                                timeouts.electionMs(),
                                 QuorumConfig.QUORUM_REQUEST_TIMEOUT_MS_CONFIG,
-                                times.requestMs()),
+                                timeouts.requestMs()),
                         false));
     }
 }

@@ -33,7 +33,7 @@ public final class FormatLevel {
     private FormatLevel() {}
 
     /// @throws NewerFormatException if this program does not know the level
-    public static void read(int level) {
+    public static void requireSupported(int level) {
         if (level > NEWEST) {
             throw new NewerFormatException(level);
         }

@@ -4,7 +4,7 @@ package io.mainstay.kernel.group;
 public interface GroupCommit {
 
     /// Nothing waits for anything.
-    GroupCommit AT_ONCE =
+    GroupCommit IMMEDIATE =
             new GroupCommit() {
                 @Override
                 public void join(int commands, int bytes, Runnable propose) {
@@ -12,10 +12,10 @@ public interface GroupCommit {
                 }
 
                 @Override
-                public void grew(int commands, int bytes) {}
+                public void onMoreCommands(int commands, int bytes) {}
 
                 @Override
-                public void answered() {}
+                public void onRepliesSent() {}
             };
 
     /// Commands are ready to be proposed.
@@ -24,8 +24,8 @@ public interface GroupCommit {
     void join(int commands, int bytes, Runnable propose);
 
     /// Somebody who has joined and was not asked to propose yet has so many more.
-    void grew(int commands, int bytes);
+    void onMoreCommands(int commands, int bytes);
 
     /// Those who had joined have their answers, and may soon be back.
-    void answered();
+    void onRepliesSent();
 }

@@ -1,7 +1,7 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.Outcome.Reason;
+import io.mainstay.kernel.group.ProposalOutcome.Reason;
 
 import org.apache.kafka.raft.BatchReader;
 import org.apache.kafka.raft.KafkaRaftClient;
@@ -29,76 +29,76 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEngine.class);
 
     /// Entries of one batch; the engine takes at most 8 MiB.
-    private static final int BATCH_BYTES = 4 << 20;
+    private static final int MAX_BATCH_BYTES = 4 << 20;
 
     /// Polls with nothing to do and no time to wait, before the group waits all the same: an engine that asks to be polled at once for ever must
     /// not take the processor.
-    private static final int IDLE_POLLS = 4;
+    private static final int MAX_IDLE_POLLS = 4;
 
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long STATUS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /// How often a large command checks whether its earlier chunks are applied.
     private static final long THROTTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final LocalGroup group;
-    private final GroupQueue queue;
+    private final EngineMessageQueue queue;
     private final KafkaRaftClient<ByteBuffer> client;
-    private final BatchRoom room;
-    private final EngineTime time;
-    private final GroupPeers peers;
+    private final BatchMemoryPool memoryPool;
+    private final EngineClock time;
+    private final RaftFrameDispatcher peers;
     private final JournalStateStore store;
-    private final Snapshots snapshots;
-    private final Wake apply;
-    private final EarlyAnswers early;
+    private final SnapshotStore snapshots;
+    private final WorkSignal applySignal;
+    private final EarlyAckQueue earlyAcks;
     private final ProgressSampler progress = new ProgressSampler();
-    private final LargeCommandWriter large;
-    private long pollAt;
+    private final LargeCommandWriter largeCommandWriter;
+    private long nextPollAt;
 
     /// When the voters are counted next.
-    private long lookAt;
+    private long nextStatusAt;
 
     private long releaseTo = -1;
     private long releaseWhenSynced;
 
     /// Snapshots whose state is written, and the position that each waits for, see [HoldRules#snapshot].
-    private final Queue<TakenSnapshot> snapshotsTaken = new ArrayDeque<>();
+    private final Queue<PendingSnapshot> pendingSnapshots = new ArrayDeque<>();
 
     /// Behind the last entry that may be applied before it is synced, once it is written.
-    private long memoryEnd;
+    private long memoryOnlyEnd;
 
     /// Behind the last record of this group that somebody wants synced soon.
-    private long syncWanted;
+    private long syncPosition;
 
     /// No record of this group that it still needs lies before this position of the journal, as far as the journal was told.
-    private long keptFrom;
+    private long retainedFrom;
 
     /// The end of the journal when the last snapshot was taken.
     private long snapshotAt;
 
     GroupEngine(
             LocalGroup group,
-            GroupQueue queue,
+            EngineMessageQueue queue,
             KafkaRaftClient<ByteBuffer> client,
-            BatchRoom room,
-            EngineTime time,
-            GroupPeers peers,
+            BatchMemoryPool memoryPool,
+            EngineClock time,
+            RaftFrameDispatcher peers,
             JournalStateStore store,
-            Snapshots snapshots,
-            Wake apply) {
+            SnapshotStore snapshots,
+            WorkSignal applySignal) {
         this.group = group;
         this.queue = queue;
         this.client = client;
-        this.room = room;
+        this.memoryPool = memoryPool;
         this.time = time;
         this.peers = peers;
         this.store = store;
         this.snapshots = snapshots;
-        this.apply = apply;
-        this.early = new EarlyAnswers(group);
-        this.large = new LargeCommandWriter(group.largeCommands().chunkBytes());
-        this.pollAt = group.clock.nanoTime();
-        this.lookAt = pollAt;
+        this.applySignal = applySignal;
+        this.earlyAcks = new EarlyAckQueue(group);
+        this.largeCommandWriter = new LargeCommandWriter(group.largeCommands().chunkBytes());
+        this.nextPollAt = group.clock.nanoTime();
+        this.nextStatusAt = nextPollAt;
     }
 
     LocalGroup group() {
@@ -106,17 +106,17 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     }
 
     /// Does what is due; returns the nanoseconds until it wants to be called again.
-    long turn() {
-        if (group.fenced()) {
+    long tick() {
+        if (group.isFenced()) {
             // What was appended while another thread fenced the group is still to be answered.
-            group.abandon("raft group " + group.name + " is fenced");
-            peers.forwarded().expireUploads();
+            group.failProposals("raft group " + group.name + " is fenced");
+            peers.forwardedProposals().expireUploads();
             peers.reads()
                     .failAll(
-                            new Outcome.Refused(
+                            new ProposalOutcome.Rejected(
                                     Reason.UNAVAILABLE, "raft group " + group.name + " is fenced"));
             // What was submitted here may be led elsewhere, and is answered when the group is back.
-            return group.submissions.turn();
+            return group.forwarder.tick();
         }
         try {
             for (Runnable task = group.driverTasks.poll();
@@ -125,34 +125,34 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
                 task.run();
             }
             long before = group.journal.end();
-            long memoryBefore = memoryEnd;
-            long submitted = group.submissions.turn();
-            peers.forwarded().expireUploads();
-            leaveToOthers();
-            long peersWait = peers.channel().turn();
-            boolean holds = peers.membership().holds();
-            boolean appended = !holds && appendBatch();
+            long memoryBefore = memoryOnlyEnd;
+            long forwarderWait = group.forwarder.tick();
+            peers.forwardedProposals().expireUploads();
+            resignIfOutdated();
+            long peersWait = peers.channel().tick();
+            boolean paused = peers.membership().pausesAppends();
+            boolean appended = !paused && appendBatch();
             long expiry = peers.expirations().expire();
-            if (appended || holds || queue.hasMessages() || group.clock.nanoTime() - pollAt >= 0) {
-                pollAt = poll();
+            if (appended || paused || queue.hasMessages() || group.clock.nanoTime() - nextPollAt >= 0) {
+                nextPollAt = poll();
             }
-            if (group.journal.end() > before && memoryEnd == memoryBefore) {
-                syncWanted = group.journal.end();
+            if (group.journal.end() > before && memoryOnlyEnd == memoryBefore) {
+                syncPosition = group.journal.end();
             }
             finishSnapshots();
             rewriteIfIdle();
-            releaseBodies();
-            release();
-            long wait = Math.min(Math.min(peers.reads().turn(), expiry), submitted);
+            releasePayloadRecords();
+            releaseIfSynced();
+            long wait = Math.min(Math.min(peers.reads().tick(), expiry), forwarderWait);
             wait = Math.min(wait, peersWait);
-            wait = Math.min(wait, Math.max(0, pollAt - group.clock.nanoTime()));
-            if (holds) {
+            wait = Math.min(wait, Math.max(0, nextPollAt - group.clock.nanoTime()));
+            if (paused) {
                 return Math.min(wait, IDLE_NANOS);
             }
             if (group.proposals.isEmpty()) {
                 return wait;
             }
-            return large.isThrottled(group.applied) ? Math.min(wait, THROTTLED_NANOS) : 0;
+            return largeCommandWriter.isThrottled(group.applied) ? Math.min(wait, THROTTLED_NANOS) : 0;
         } catch (IOException | RuntimeException | Error e) {
             group.fence("its engine", e);
             return Long.MAX_VALUE;
@@ -160,64 +160,64 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     }
 
     /// Who cannot apply the log must not lead while others can.
-    private void leaveToOthers() {
-        if (group.newer() != null && group.leaderTerm >= 0 && !group.alone) {
+    private void resignIfOutdated() {
+        if (group.newerFormat() != null && group.leaderTerm >= 0 && !group.soleVoter) {
             client.resign(group.leaderTerm);
         }
     }
 
     /// After the journal was flushed: answers who need not wait for more, and lets be applied what need not.
-    void flushed() {
-        if (group.fenced()) {
+    void onJournalFlushed() {
+        if (group.isFenced()) {
             return;
         }
-        early.answer();
-        if (memoryEnd > group.memoryEnd && group.log.endOffset().offset() >= memoryEnd) {
-            group.memoryEnd = memoryEnd;
-            apply.mark();
+        earlyAcks.acknowledge();
+        if (memoryOnlyEnd > group.memoryOnlyEnd && group.log.endOffset().offset() >= memoryOnlyEnd) {
+            group.memoryOnlyEnd = memoryOnlyEnd;
+            applySignal.markPending();
         }
     }
 
     /// True if a sync of the journal gives this half something to do.
-    boolean waitsForSync() {
+    boolean isWaitingForSync() {
         return releaseTo >= 0
-                || !snapshotsTaken.isEmpty()
-                || early.waitForSync()
-                || peers.channel().waitsForSync();
+                || !pendingSnapshots.isEmpty()
+                || earlyAcks.isWaitingForSync()
+                || peers.channel().isWaitingForSync();
     }
 
     /// True if somebody waits for a sync of what this group has written.
-    boolean wantsSync() {
-        return syncWanted > group.journal.synced() || waitsForSync();
+    boolean needsSync() {
+        return syncPosition > group.journal.synced() || isWaitingForSync();
     }
 
     /// A frame of this group came from `node`; one that cannot be read is dropped like one that was lost.
-    void received(int node, Frame frame) {
-        group.stirred = true;
-        if (!group.fenced()) {
-            peers.received(node, frame);
+    void onFrame(int node, RaftFrame frame) {
+        group.active = true;
+        if (!group.isFenced()) {
+            peers.dispatch(node, frame);
         }
     }
 
     /// What was asked of `node` is not answered any more.
-    void ended(int node) {
-        if (!group.fenced()) {
-            peers.channel().ended(node);
-            peers.submissions().ended(node);
+    void onDisconnected(int node) {
+        if (!group.isFenced()) {
+            peers.channel().onDisconnected(node);
+            peers.forwarder().onDisconnected(node);
         }
     }
 
     /// The process of `node` seems to have ended. If it led the group, a follower asks the others at once for their votes; who still hears the leader keeps it.
-    void refused(int node) {
-        if (!group.fenced() && node == group.leader) {
-            time.skipSilence();
-            pollAt = group.clock.nanoTime();
+    void onConnectionRefused(int node) {
+        if (!group.isFenced() && node == group.leader) {
+            time.skipFetchTimeout();
+            nextPollAt = group.clock.nanoTime();
         }
     }
 
     /// Who changes something there is followed by a turn.
-    Membership membership() {
-        group.stirred = true;
+    QuorumMembership membership() {
+        group.active = true;
         return peers.membership();
     }
 
@@ -231,23 +231,23 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         if (group.proposals.isEmpty()) {
             return false;
         }
-        int term = group.leadingTerm();
+        int term = group.activeLeaderTerm();
         Proposal first = group.proposals.peek();
-        if (first != null && term >= 0 && first.mayStandIn(term) && large.hasChunks(first, term)) {
-            return !large.isThrottled(group.applied) && appendChunk(first, term);
+        if (first != null && term >= 0 && first.isAllowedInTerm(term) && largeCommandWriter.hasChunks(first, term)) {
+            return !largeCommandWriter.isThrottled(group.applied) && appendChunk(first, term);
         }
-        large.reset();
-        List<Proposal> taken = new ArrayList<>();
+        largeCommandWriter.reset();
+        List<Proposal> accepted = new ArrayList<>();
         List<ByteBuffer> entries = new ArrayList<>();
-        long timeMs = group.time.stamp(group.alone);
+        long timeMs = group.time.nextTimestamp(group.soleVoter);
         int bytes = 0;
-        while (bytes < BATCH_BYTES) {
+        while (bytes < MAX_BATCH_BYTES) {
             Proposal proposal = group.proposals.peek();
             if (proposal == null
                     || proposal.payload() != null && proposal != first
-                    || !taken.isEmpty()
-                            && proposal.durability().appliedWhenSynced()
-                                    != taken.getFirst().durability().appliedWhenSynced()) {
+                    || !accepted.isEmpty()
+                            && proposal.durability().requiresSyncBeforeApply()
+                                    != accepted.getFirst().durability().requiresSyncBeforeApply()) {
                 break;
             }
             proposal = group.proposals.poll();
@@ -258,102 +258,102 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             if (proposal.payload() != null && proposal != first) {
                 // Another thread took the head of the queue to reject it; this one has no chunks
                 // yet.
-                group.answered(
-                        proposal, new Outcome.Refused(Reason.UNAVAILABLE, "the group is stopping"));
+                group.complete(
+                        proposal, new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the group is stopping"));
                 continue;
             }
-            if (!proposal.mayStandIn(term)) {
-                group.answered(
-                        proposal, new Outcome.Refused(Reason.NOT_LEADER, "another term has begun"));
+            if (!proposal.isAllowedInTerm(term)) {
+                group.complete(
+                        proposal, new ProposalOutcome.Rejected(Reason.NOT_LEADER, "another term has begun"));
                 continue;
             }
-            ByteBuffer entry = proposal.entry(timeMs);
+            ByteBuffer entry = proposal.toEntry(timeMs);
             bytes += entry.remaining();
-            taken.add(proposal);
+            accepted.add(proposal);
             entries.add(entry);
         }
-        if (taken.isEmpty()) {
+        if (accepted.isEmpty()) {
             return false;
         }
-        append(term, taken, entries, bytes);
+        append(term, accepted, entries, bytes);
         return true;
     }
 
     private boolean appendChunk(Proposal proposal, int term) {
         LargePayload payload = Check.present(proposal.payload(), "a proposal without chunks");
-        ByteBuffer entry = large.nextChunk(payload, group.time.stamp(group.alone));
+        ByteBuffer entry = largeCommandWriter.nextChunk(payload, group.time.nextTimestamp(group.soleVoter));
         try {
-            room.expect(1, entry.remaining());
-            large.onAppended(client.prepareAppend(term, List.of(entry)));
-            group.submissions.onChunkAppended(term);
+            memoryPool.sizeNextBatch(1, entry.remaining());
+            largeCommandWriter.onAppended(client.prepareAppend(term, List.of(entry)));
+            group.forwarder.onChunkAppended(term);
         } catch (NotLeaderException e) {
-            large.reset();
+            largeCommandWriter.reset();
             if (group.proposals.remove(proposal)) {
-                group.answered(
-                        proposal, new Outcome.Refused(Reason.NOT_LEADER, "leadership was lost"));
+                group.complete(
+                        proposal, new ProposalOutcome.Rejected(Reason.NOT_LEADER, "leadership was lost"));
             }
             return false;
         } finally {
-            room.expectControl();
+            memoryPool.sizeNextControlBatch();
         }
         client.schedulePreparedAppend();
         return true;
     }
 
-    private void append(int term, List<Proposal> taken, List<ByteBuffer> entries, int bytes) {
+    private void append(int term, List<Proposal> accepted, List<ByteBuffer> entries, int bytes) {
         long last;
         try {
             if (term < 0) {
                 throw new NotLeaderException("leadership was lost");
             }
-            room.expect(entries.size(), bytes);
+            memoryPool.sizeNextBatch(entries.size(), bytes);
             last = client.prepareAppend(term, entries);
         } catch (NotLeaderException e) {
-            String message = Refusals.ledElsewhere(group);
-            for (Proposal proposal : taken) {
-                group.answered(proposal, new Outcome.Refused(Reason.NOT_LEADER, message));
+            String message = ProposalAdmission.notLeaderMessage(group);
+            for (Proposal proposal : accepted) {
+                group.complete(proposal, new ProposalOutcome.Rejected(Reason.NOT_LEADER, message));
             }
             return;
         } catch (RuntimeException e) {
-            for (Proposal proposal : taken) {
-                group.answered(proposal, new Outcome.Unknown("the engine failed: " + e));
+            for (Proposal proposal : accepted) {
+                group.complete(proposal, new ProposalOutcome.Unknown("the engine failed: " + e));
             }
             throw e;
         } finally {
-            room.expectControl();
+            memoryPool.sizeNextControlBatch();
         }
-        long offset = last - taken.size() + 1;
-        for (Proposal proposal : taken) {
+        long offset = last - accepted.size() + 1;
+        for (Proposal proposal : accepted) {
             group.pending.add(offset, proposal, term);
-            early.add(proposal.durability(), offset, term);
+            earlyAcks.add(proposal.durability(), offset, term);
             offset++;
         }
         client.schedulePreparedAppend();
-        if (!taken.getFirst().durability().appliedWhenSynced()
-                && group.rules.showsMemory(peers.reads().voterCount())) {
-            memoryEnd = last + 1;
+        if (!accepted.getFirst().durability().requiresSyncBeforeApply()
+                && group.rules.mayApplyUnsynced(peers.reads().voterCount())) {
+            memoryOnlyEnd = last + 1;
         }
     }
 
     private long poll() {
         int idle = 0;
         long now = group.clock.nanoTime();
-        if (now - lookAt >= 0) {
-            group.alone = peers.reads().isOnlyVoter();
-            group.hearsLeader = EngineAccess.hearsLeader(client, time.milliseconds());
+        if (now - nextStatusAt >= 0) {
+            group.soleVoter = peers.reads().isOnlyVoter();
+            group.hasLiveLeader = EngineAccess.hasLiveLeader(client, time.milliseconds());
             group.followers = progress.sample(client, group.nodeId, time.milliseconds());
-            lookAt = now + LOOK_NANOS;
+            nextStatusAt = now + STATUS_INTERVAL_NANOS;
         }
         long committed = group.log.committedEnd();
         do {
             queue.beginPoll();
             client.poll();
-            idle = queue.again() ? 0 : idle + 1;
-        } while (queue.again() || queue.timeoutMs() <= 0 && idle < IDLE_POLLS);
+            idle = queue.hasMoreWork() ? 0 : idle + 1;
+        } while (queue.hasMoreWork() || queue.timeoutMs() <= 0 && idle < MAX_IDLE_POLLS);
         if (group.log.committedEnd() > committed
-                && group.log.positionBehind(committed) <= group.rules.shownBelow(group.journal)) {
+                && group.log.positionAfter(committed) <= group.rules.visiblePosition(group.journal)) {
             // What is committed and not synced yet is the sync thread's to tell.
-            apply.mark();
+            applySignal.markPending();
         }
         long wait = Math.min(queue.timeoutMs(), TimeUnit.HOURS.toMillis(1));
         return group.clock.nanoTime()
@@ -361,23 +361,23 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     }
 
     /// The state of a snapshot is durable: the snapshot follows when its entries are.
-    void snapshotTaken(OffsetAndEpoch id, long timeMs) {
-        long behind = group.log.positionBehind(id.offset() - 1);
-        snapshotsTaken.add(new TakenSnapshot(id, timeMs, group.rules.snapshot(behind)));
+    void onSnapshotWritten(OffsetAndEpoch id, long timeMs) {
+        long position = group.log.positionAfter(id.offset() - 1);
+        pendingSnapshots.add(new PendingSnapshot(id, timeMs, group.rules.snapshotSyncPosition(position)));
     }
 
     private void finishSnapshots() {
-        for (TakenSnapshot first = snapshotsTaken.peek();
-                first != null && first.need <= group.journal.synced();
-                first = snapshotsTaken.peek()) {
-            snapshotsTaken.remove();
+        for (PendingSnapshot first = pendingSnapshots.peek();
+                first != null && first.requiredPosition <= group.journal.synced();
+                first = pendingSnapshots.peek()) {
+            pendingSnapshots.remove();
             finishSnapshot(first.id, first.timeMs);
         }
     }
 
     /// Makes a snapshot of state that is durable beside it known to the engine, and lets the journal forget what it holds.
     private void finishSnapshot(OffsetAndEpoch id, long timeMs) {
-        if (group.fenced() || id.offset() < group.log.startOffset()) {
+        if (group.isFenced() || id.offset() < group.log.startOffset()) {
             // In between a leader's snapshot was taken over that contains more.
             return;
         }
@@ -387,10 +387,10 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             }
             // A follower that is a little behind goes on with the log: it gets no answers from a
             // snapshot, and that is much more to send.
-            OffsetAndEpoch from = group.alone ? id : snapshots.before(id);
+            OffsetAndEpoch from = group.soleVoter ? id : snapshots.previous(id);
             group.snapshotOffset = id.offset();
             snapshotAt = group.journal.end();
-            beginLogAt(from);
+            deleteLogBefore(from);
         } catch (IOException e) {
             LOG.warn("raft group {}: an old snapshot could not be deleted", group.name, e);
         } catch (RuntimeException | Error e) {
@@ -398,11 +398,11 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
-    private void beginLogAt(OffsetAndEpoch snapshot) throws IOException {
+    private void deleteLogBefore(OffsetAndEpoch snapshot) throws IOException {
         long before = group.journal.end();
         group.log.deleteBeforeSnapshot(snapshot);
-        store.writeAgain();
-        releaseUpTo(before);
+        store.rewrite();
+        scheduleRelease(before);
         snapshots.deleteBefore(snapshot);
     }
 
@@ -427,47 +427,47 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     /// when they lie far back, and gives up what it keeps of the log for followers.
     private void rewriteIfIdle() throws IOException {
         long before = group.journal.end();
-        if (before - keptFrom <= group.snapshotLogBytes || releaseTo >= 0) {
+        if (before - retainedFrom <= group.snapshotLogBytes || releaseTo >= 0) {
             return;
         }
         if (group.log.startOffset() < group.snapshotOffset) {
             if (before - snapshotAt <= group.snapshotLogBytes) {
                 return;
             }
-            beginLogAt(snapshots.latestFor(group.snapshotOffset));
+            deleteLogBefore(snapshots.latestFor(group.snapshotOffset));
         } else if (group.log.isEmpty()) {
-            group.log.writeStart();
-            store.writeAgain();
-            releaseUpTo(before);
+            group.log.writeStartRecord();
+            store.rewrite();
+            scheduleRelease(before);
         }
     }
 
     /// @param behind what the log does not need lies before the oldest batch that it still needs, or this
-    private void releaseUpTo(long behind) {
+    private void scheduleRelease(long position) {
         // The group's own records were written again behind this; bodies may hold older segments,
         // and writing again would not free them.
-        keptFrom = group.log.oldestPosition(behind);
-        releaseTo = Math.min(keptFrom, group.bodies.oldestPosition(behind));
+        retainedFrom = group.log.oldestPosition(position);
+        releaseTo = Math.min(retainedFrom, group.payloads.oldestPosition(position));
         releaseWhenSynced = group.journal.end();
     }
 
     /// Bodies were moved, which is durable, or are needed no more, by commands that may have been applied before they were synced.
-    private void releaseBodies() {
-        if (releaseTo < 0 && group.bodiesLetGo.getAndSet(false)) {
-            releaseTo = Math.min(keptFrom, group.bodies.oldestPosition(keptFrom));
+    private void releasePayloadRecords() {
+        if (releaseTo < 0 && group.payloadsReleased.getAndSet(false)) {
+            releaseTo = Math.min(retainedFrom, group.payloads.oldestPosition(retainedFrom));
             releaseWhenSynced = group.journal.end();
         }
     }
 
     /// Only when the records that replace the old ones are durable may the old ones go.
-    private void release() {
+    private void releaseIfSynced() {
         if (releaseTo >= 0 && group.journal.synced() >= releaseWhenSynced) {
             group.journal.release(group.id, releaseTo);
             releaseTo = -1;
         }
     }
 
-    private record TakenSnapshot(OffsetAndEpoch id, long timeMs, long need) {}
+    private record PendingSnapshot(OffsetAndEpoch id, long timeMs, long requiredPosition) {}
 
     @Override
     public void handleCommit(BatchReader<ByteBuffer> reader) {
@@ -482,7 +482,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     @Override
     public void handleLoadSnapshot(SnapshotReader<ByteBuffer> reader) {
         // The apply thread restores the machines when it sees that the log jumped.
-        apply.mark();
+        applySignal.markPending();
         reader.close();
     }
 
@@ -493,31 +493,31 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
 
     @Override
     public void handleLeaderChange(LeaderAndEpoch change) {
-        int led = group.leaderTerm;
-        boolean leads = change.isLeader(group.nodeId);
+        int previousTerm = group.leaderTerm;
+        boolean isLeader = change.isLeader(group.nodeId);
         if (change.leaderId().isPresent()) {
-            EngineAccess.withholdCommits(client, this);
+            EngineAccess.pauseCommits(client, this);
         } else {
             EngineAccess.resumeCommits(client, this, group.log.committedEnd());
         }
         group.term = change.epoch();
         group.leader = change.leaderId().orElse(-1);
-        if (led >= 0 && !(leads && change.epoch() == led)) {
+        if (previousTerm >= 0 && !(isLeader && change.epoch() == previousTerm)) {
             // Also when a later term of our own follows at once.
             group.leaderTerm = -1;
-            group.pending.endAll("leadership of raft group " + group.name + " was lost");
-            group.whenApplied(-1, () -> group.announceLost(led), why -> {});
+            group.pending.failAll("leadership of raft group " + group.name + " was lost");
+            group.whenApplied(-1, () -> group.notifyLeadershipLost(previousTerm), reason -> {});
         }
-        if (leads && change.epoch() != led) {
+        if (isLeader && change.epoch() != previousTerm) {
             group.leaderTerm = change.epoch();
             // The engine tells it once everything of earlier terms is committed; listeners hear it
             // once that is applied.
-            int gained = change.epoch();
+            int gainedTerm = change.epoch();
             // A new leader commits its whole log; its high watermark may still lag behind here.
             group.whenApplied(
                     group.log.endOffset().offset() - 1,
-                    () -> group.announceGained(gained),
-                    why -> {});
+                    () -> group.notifyLeadershipGained(gainedTerm),
+                    reason -> {});
         }
     }
 }

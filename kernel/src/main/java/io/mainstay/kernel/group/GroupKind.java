@@ -56,14 +56,14 @@ public enum GroupKind {
     }
 
     /// Whether its groups lie on one node each, and no other ever has them.
-    public boolean isOfOneNode() {
+    public boolean isNodeLocal() {
         return this == SCRATCH || this == SINGLE;
     }
 
     /// The raft id of the node on which a group of such a kind lies, or -1 if others may have it.
-    public static int home(int id) {
+    public static int ownerNode(int id) {
         GroupKind kind = of(id);
-        return kind.isOfOneNode() ? kind.number(id) : -1;
+        return kind.isNodeLocal() ? kind.number(id) : -1;
     }
 
     public boolean has(int id) {

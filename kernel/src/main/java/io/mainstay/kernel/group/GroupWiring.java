@@ -7,7 +7,7 @@ import io.mainstay.platform.Clock;
 class GroupWiring {
 
     private final PeerLink link;
-    private final LargeCommands largeCommands = LargeCommands.standard();
+    private final LargeCommands largeCommands = LargeCommands.withDefaults();
 
     /// See [RaftGroups#setTimeoutFactor].
     volatile int timeoutFactor = 1;
@@ -21,24 +21,24 @@ class GroupWiring {
     }
 
     /// No other node waits for what this one says. That may change.
-    boolean alone() {
+    boolean isStandalone() {
         return link.peers().isEmpty();
     }
 
-    EngineTimes times() {
-        return EngineTimes.DEFAULT;
+    EngineTimeouts timeouts() {
+        return EngineTimeouts.DEFAULT;
     }
 
-    GroupTime time(int group, Clock clock) {
-        return new GroupTime(clock);
+    GroupClock newClock(int group, Clock clock) {
+        return new GroupClock(clock);
     }
 
     HoldRules rules() {
         return new HoldRules();
     }
 
-    BodyCache bodyCache() {
-        return new BodyCache(BodyCache.USUAL_BYTES, BodyCache.USUAL_RUN);
+    PayloadCache newPayloadCache() {
+        return new PayloadCache(PayloadCache.DEFAULT_MAX_BYTES, PayloadCache.DEFAULT_EXTENTS_PER_RUN);
     }
 
     /// The same instance for all groups.
@@ -47,15 +47,15 @@ class GroupWiring {
     }
 
     /// The voters of a group that has no log yet.
-    Voters founders(NodeIdentity identity) {
-        return Voters.alone(identity);
+    InitialVoters initialVoters(NodeIdentity identity) {
+        return InitialVoters.soleVoter(identity);
     }
 
-    GroupLog log(int group, Journal journal, Snapshots snapshots) {
-        return new GroupLog(group, journal, snapshots);
+    JournalRaftLog newLog(int group, Journal journal, SnapshotStore snapshots) {
+        return new JournalRaftLog(group, journal, snapshots);
     }
 
-    JournalStateStore store(int group, int nodeId, Journal journal) {
+    JournalStateStore newStateStore(int group, int nodeId, Journal journal) {
         return new JournalStateStore(group, nodeId, journal);
     }
 }

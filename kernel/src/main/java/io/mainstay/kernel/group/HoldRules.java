@@ -13,12 +13,12 @@ class HoldRules {
 
     /// Rule 1: a request leaves when everything is synced that the journal held when it was made. A FETCH request is the acknowledgement of
     /// what was fetched before, a VOTE request carries our own vote, BEGIN and END tell of a term.
-    long request(ApiKeys api, long journalEnd) {
+    long requestSyncPosition(ApiKeys api, long journalEnd) {
         return journalEnd;
     }
 
     /// Rule 1 for answers: a granted vote, a term that was joined.
-    long answer(ApiKeys api, long journalEnd) {
+    long responseSyncPosition(ApiKeys api, long journalEnd) {
         return journalEnd;
     }
 
@@ -28,30 +28,30 @@ class HoldRules {
     ///
     /// @param committed the position behind the last batch below the high watermark of the answer
     /// @param election the position behind the group's last election state
-    long fetchAnswer(long committed, long election) {
+    long fetchResponseSyncPosition(long committed, long election) {
         return Math.max(committed, election);
     }
 
     /// Rule 3: only what is synced here is applied, shown and answered. The leader counts its own unsynced end for the high watermark.
-    long shownBelow(Journal journal) {
+    long visiblePosition(Journal journal) {
         return journal.synced();
     }
 
     /// The exception to rule 3: a lone voter shows what its proposer wanted kept in memory only, as nobody else has another log. What a power cut takes of it
     /// is the end of the log, so nothing stands behind a hole.
-    boolean showsMemory(int voters) {
+    boolean mayApplyUnsynced(int voters) {
         return voters == 1;
     }
 
     /// Rule 5: a snapshot counts once the entries in it are synced; before that a power cut could take entries whose commands the snapshot holds.
     ///
     /// @param behind the position behind the last entry in it
-    long snapshot(long behind) {
-        return behind;
+    long snapshotSyncPosition(long position) {
+        return position;
     }
 
     /// Rule 4: a read is served when so many of the voters, the leader included, say that it leads.
-    int confirmations(int voters) {
+    int requiredConfirmations(int voters) {
         return voters / 2 + 1;
     }
 
@@ -59,26 +59,26 @@ class HoldRules {
     /// it did not happen.
     ///
     /// @param leading the term that is led here, or -1
-    boolean takesFrom(int leading, int sentFor) {
-        return leading == sentFor;
+    boolean acceptsTerm(int leaderTerm, int proposalTerm) {
+        return leaderTerm == proposalTerm;
     }
 
     /// Rule 7: and once, however often it is sent.
     ///
     /// @param taken whether it was taken in this term
-    boolean takesOnce(boolean taken) {
-        return taken;
+    boolean isDuplicate(boolean seenBefore) {
+        return seenBefore;
     }
 
     /// Rule 8: its sender sends it for another term when everything of the term before is applied here and it was not among it.
     ///
     /// @param shown the highest term of which something is applied
-    boolean isOver(int sentFor, int shown) {
-        return sentFor < shown;
+    boolean isTermOver(int proposalTerm, int publishedTerm) {
+        return proposalTerm < publishedTerm;
     }
 
     /// Rule 9: a snapshot of another member is taken over when everything that it needs is here and synced: after that this member counts for what the snapshot holds.
-    boolean takesOver(boolean complete) {
+    boolean mayInstallSnapshot(boolean complete) {
         return complete;
     }
 }

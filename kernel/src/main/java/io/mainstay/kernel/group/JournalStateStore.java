@@ -32,7 +32,7 @@ class JournalStateStore implements QuorumStateStore {
     }
 
     /// The last state that the journal holds; called for each record of a replay.
-    void replayed(ByteBuffer payload) {
+    void onReplay(ByteBuffer payload) {
         encoded = ByteBuffer.allocate(payload.remaining()).put(payload.duplicate()).flip();
     }
 
@@ -44,7 +44,7 @@ class JournalStateStore implements QuorumStateStore {
         ByteBuffer bytes = encoded.duplicate();
         short version = bytes.getShort();
         return Optional.of(
-                atStart(
+                adjustForRestart(
                         ElectionState.fromQuorumStateData(
                                 new QuorumStateData(new ByteBufferAccessor(bytes), version))));
     }
@@ -52,7 +52,7 @@ class JournalStateStore implements QuorumStateStore {
     /// What is told to an engine that starts: of a term that another member won, neither that leader nor our vote for ourselves. The
     /// engine would come up as candidate of a term that it lost, or follow a leader that it cannot find. Forgetting is safe: that term's
     /// election is over. A vote for somebody else is kept.
-    private ElectionState atStart(ElectionState stored) {
+    private ElectionState adjustForRestart(ElectionState stored) {
         if (!stored.hasLeader() || stored.isLeader(nodeId)) {
             return stored;
         }
@@ -72,11 +72,11 @@ class JournalStateStore implements QuorumStateStore {
         short version = kraftVersion.quorumStateVersion();
         encoded =
                 MessageUtil.toVersionPrefixedByteBuffer(version, state.toQuorumStateData(version));
-        writeAgain();
+        rewrite();
     }
 
     /// Puts the present state at the end of the journal, so that older segments can go.
-    void writeAgain() {
+    void rewrite() {
         if (encoded != null) {
             writtenAt =
                     journal.append(

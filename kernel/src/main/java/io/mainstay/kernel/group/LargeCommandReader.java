@@ -20,9 +20,9 @@ import java.util.List;
 /// Confined to the apply thread.
 final class LargeCommandReader {
 
-    private final GroupLog log;
+    private final JournalRaftLog log;
     private final Journal journal;
-    private final Machines machines;
+    private final StateMachineSet machines;
     private final LargeCommands layout;
 
     /// Offsets of the chunks of the incomplete command.
@@ -32,7 +32,7 @@ final class LargeCommandReader {
     private long payloadAddress;
     private int payloadBytes;
 
-    LargeCommandReader(GroupLog log, Journal journal, Machines machines, LargeCommands layout) {
+    LargeCommandReader(JournalRaftLog log, Journal journal, StateMachineSet machines, LargeCommands layout) {
         this.log = log;
         this.journal = journal;
         this.machines = machines;
@@ -65,10 +65,10 @@ final class LargeCommandReader {
             List<Object> replies,
             List<Runnable> effects)
             throws IOException {
-        int position = Entry.payloadPosition(entry);
+        int position = LogEntryCodec.payloadPosition(entry);
         if (position == 0) {
             discard();
-            payloadAddress = address + Entry.HEADER_BYTES;
+            payloadAddress = address + LogEntryCodec.HEADER_BYTES;
         }
         Check.that(
                 position == payloadBytes,
@@ -76,19 +76,19 @@ final class LargeCommandReader {
                 offset,
                 position,
                 payloadBytes);
-        boolean isBody = Entry.hasBodyPayload(entry);
-        if (!Entry.isLast(entry)) {
+        boolean isStored = LogEntryCodec.hasStoredPayload(entry);
+        if (!LogEntryCodec.isLast(entry)) {
             chunks.add(offset);
-            payloadBytes += entry.remaining() - Entry.HEADER_BYTES;
-            return isBody;
+            payloadBytes += entry.remaining() - LogEntryCodec.HEADER_BYTES;
+            return isStored;
         }
-        long timeMs = Entry.timeMs(entry);
-        entry.position(entry.position() + Entry.HEADER_BYTES + Integer.BYTES);
+        long timeMs = LogEntryCodec.timeMs(entry);
+        entry.position(entry.position() + LogEntryCodec.HEADER_BYTES + Integer.BYTES);
         StateMachine<?, ?> machine = machines.machine(entry.get(), offset);
         int version = entry.get() & 0xff;
         StateMachine.Applied<?> applied =
-                isBody
-                        ? applyWithBody(machine, offset, timeMs, version, entry.slice())
+                isStored
+                        ? applyWithStoredPayload(machine, offset, timeMs, version, entry.slice())
                         : applyJoined(machine, offset, timeMs, version);
         replies.add(applied.reply());
         effects.addAll(applied.effects());
@@ -97,25 +97,25 @@ final class LargeCommandReader {
         return false;
     }
 
-    private <C> StateMachine.Applied<?> applyWithBody(
+    private <C> StateMachine.Applied<?> applyWithStoredPayload(
             StateMachine<C, ?> machine, long offset, long timeMs, int version, ByteBuffer head) {
-        C command = machine.decodeWithBody(version, head, payloadAddress, payloadBytes);
+        C command = machine.decodeWithPayload(version, head, payloadAddress, payloadBytes);
         StateMachine.Applied<?> applied = machine.apply(offset, timeMs, command);
         long lastChunk = layout.chunks(payloadAddress, payloadBytes).getLast().address();
         Check.that(
                 lastChunk == payloadAddress
-                        || names(machine, lastChunk)
-                        || !names(machine, payloadAddress),
+                        || reportsPayload(machine, lastChunk)
+                        || !reportsPayload(machine, payloadAddress),
                 "machine %s does not name a large body in a range that the body reaches into",
                 machine.id());
         return applied;
     }
 
     /// Whether the machine names the present payload when it is asked for one address.
-    private boolean names(StateMachine<?, ?> machine, long from) {
-        boolean[] named = {false};
-        machine.bodies(from, from + 1, (address, bytes) -> named[0] |= address == payloadAddress);
-        return named[0];
+    private boolean reportsPayload(StateMachine<?, ?> machine, long from) {
+        boolean[] reported = {false};
+        machine.forEachPayload(from, from + 1, (address, bytes) -> reported[0] |= address == payloadAddress);
+        return reported[0];
     }
 
     private <C> StateMachine.Applied<?> applyJoined(
@@ -126,19 +126,19 @@ final class LargeCommandReader {
         }
         C command = machine.decode(version, joined.flip(), payloadAddress);
         Check.that(
-                !machine.holdsBody(command),
+                !machine.retainsPayload(command),
                 "machine %s keeps a body of a joined command, whose bytes have no single address",
                 machine.id());
         return machine.apply(offset, timeMs, command);
     }
 
     private ByteBuffer read(long offset) throws IOException {
-        BatchRef batch = log.batchWith(offset);
+        BatchRef batch = log.batchContaining(offset);
         if (batch != null) {
             for (Record record : batch.records(journal).records()) {
                 if (record.offset() == offset) {
                     ByteBuffer entry = record.value();
-                    return entry.position(entry.position() + Entry.HEADER_BYTES);
+                    return entry.position(entry.position() + LogEntryCodec.HEADER_BYTES);
                 }
             }
         }

@@ -55,7 +55,7 @@ final class LargeCommandWriter {
     }
 
     ByteBuffer nextChunk(LargePayload payload, long timeMs) {
-        return Entry.chunk(timeMs, payload.isBody(), position, payload.slice(position, chunkBytes));
+        return LogEntryCodec.encodeChunk(timeMs, payload.isStored(), position, payload.slice(position, chunkBytes));
     }
 
     void onAppended(long offset) {

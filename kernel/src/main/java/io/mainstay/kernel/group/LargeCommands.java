@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.Bodies.Chunk;
+import io.mainstay.kernel.group.PayloadStore.Chunk;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class LargeCommands {
         this.maxReservedBytes = maxReservedBytes;
     }
 
-    static LargeCommands standard() {
+    static LargeCommands withDefaults() {
         return new LargeCommands(CHUNK_BYTES, Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
     }
 
@@ -82,9 +82,9 @@ public final class LargeCommands {
     }
 
     /// The outcome for a payload that [#reserve] did not admit.
-    Outcome.Refused overloaded(int bytes) {
-        return new Outcome.Refused(
-                Outcome.Reason.OVERLOADED,
+    ProposalOutcome.Rejected overloaded(int bytes) {
+        return new ProposalOutcome.Rejected(
+                ProposalOutcome.Reason.OVERLOADED,
                 "Write of %d bytes rejected: large writes in flight take %d of %d bytes; retry"
                         .formatted(bytes, reservedBytes.get(), maxReservedBytes));
     }
@@ -100,7 +100,7 @@ public final class LargeCommands {
         long next = address;
         for (int left = bytes; left > 0; left -= chunkBytes) {
             chunks.add(new Chunk(next, Math.min(left, chunkBytes)));
-            next += chunkBytes + Entry.HEADER_BYTES;
+            next += chunkBytes + LogEntryCodec.HEADER_BYTES;
         }
         return chunks;
     }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 ///
 /// @param bytes from position 0 to the limit; never changed
 /// @param isBody true if the state machine gets the payload's address, false if it gets its bytes
-record LargePayload(ByteBuffer bytes, boolean isBody) {
+record LargePayload(ByteBuffer bytes, boolean isStored) {
 
     int length() {
         return bytes.limit();

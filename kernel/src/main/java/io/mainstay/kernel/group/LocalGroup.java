@@ -1,7 +1,7 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.Outcome.Reason;
+import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 
@@ -32,47 +32,47 @@ final class LocalGroup implements RaftGroup {
     final int nodeId;
     final Journal journal;
     final Clock clock;
-    final GroupTime time;
+    final GroupClock time;
     final Queue<Proposal> proposals = new ConcurrentLinkedQueue<>();
-    final Queue<ReadIndex.Read> readers = new ConcurrentLinkedQueue<>();
+    final Queue<ReadIndex.Read> readRequests = new ConcurrentLinkedQueue<>();
     final Queue<Runnable> driverTasks = new ConcurrentLinkedQueue<>();
-    final Submissions submissions;
+    final ProposalForwarder forwarder;
     final PendingProposals pending = new PendingProposals(this);
     final List<LeadershipListener> listeners = new CopyOnWriteArrayList<>();
-    final AtomicLong bytesUnderWay = new AtomicLong();
+    final AtomicLong pendingBytes = new AtomicLong();
     final long snapshotLogBytes;
-    private final Outbox outbox;
-    private final Refusals refusals;
+    private final RaftOutbox outbox;
+    private final ProposalAdmission admission;
     final HoldRules rules;
     private final GroupCommit commit;
-    private final Wake driver;
-    private final Wake apply;
+    private final WorkSignal driverSignal;
+    private final WorkSignal applySignal;
 
     /// Set when the engine is made; another one after a rebuild.
     volatile @Nullable ReadIndex reads;
 
     /// Replaced by a rebuild, on the driver.
-    volatile GroupLog log;
+    volatile JournalRaftLog log;
 
     /// As above.
-    volatile GroupBodies bodies;
+    volatile JournalPayloadStore payloads;
 
     /// The term that this member leads, or -1. Written by the driver.
     volatile int leaderTerm = -1;
 
-    volatile boolean hearsLeader;
+    volatile boolean hasLiveLeader;
 
     /// See [#followers()]. Written by the driver.
     volatile List<ReplicaProgress> followers = List.of();
 
     /// Something happened since the last turn of the driver's half, see [HostedGroup#rests].
-    volatile boolean stirred = true;
+    volatile boolean active = true;
 
     /// The term whose leadership the listeners know of, -1 if none: everything of earlier terms is applied. Written by the apply thread.
-    volatile int announcedTerm = -1;
+    volatile int notifiedTerm = -1;
 
     /// Whether this member is the only voter. Written by the driver, some time after it changed.
-    volatile boolean alone = true;
+    volatile boolean soleVoter = true;
 
     volatile DiskQuorum diskQuorum = DiskQuorum.OWN_DISK_DECIDES;
 
@@ -80,13 +80,13 @@ final class LocalGroup implements RaftGroup {
     volatile int leader = -1;
     volatile boolean stopping;
     private volatile @Nullable Fence fence;
-    private volatile boolean givenUp;
+    private volatile boolean rebuildAborted;
 
     /// Why nothing more of the log can be applied by this program, though nothing is wrong with it.
-    private volatile @Nullable NewerFormatException newer;
+    private volatile @Nullable NewerFormatException newerFormat;
 
     /// See [RaftGroups#writeUpTo].
-    volatile IntSupplier writtenLevel = () -> FormatLevel.NEWEST;
+    volatile IntSupplier maxFormatLevel = () -> FormatLevel.NEWEST;
 
     private volatile boolean closed;
     volatile long applied = -1;
@@ -94,10 +94,10 @@ final class LocalGroup implements RaftGroup {
 
     /// Behind the last entry of [Durability#LEADER_MEMORY] that the operating system has and a lone voter may apply before it is synced. Written by the
     /// driver.
-    volatile long memoryEnd;
+    volatile long memoryOnlyEnd;
 
     /// The last entry that the views show. After a rebuild the machines are behind it for a while.
-    volatile long shown = -1;
+    volatile long publishedOffset = -1;
 
     /// When other members asked this one for the log last, by node: those that have what its snapshot has. Written by the driver.
     final Map<Integer, Long> fetchedAt = new ConcurrentHashMap<>();
@@ -105,56 +105,56 @@ final class LocalGroup implements RaftGroup {
     final FollowerAcks acks = new FollowerAcks();
 
     /// Bodies need less of the journal than it was told, and the driver has not seen it yet.
-    final AtomicBoolean bodiesLetGo = new AtomicBoolean();
+    final AtomicBoolean payloadsReleased = new AtomicBoolean();
 
     /// How often the group was rebuilt. Written by the driver.
     volatile long rebuilds;
 
-    private final Bodies current;
+    private final PayloadStore payloadStore;
     private final LargeCommands largeCommands;
 
-    private final ApplyTasks applyTasks = new ApplyTasks(this::guarded);
+    private final ApplyTaskQueue applyTasks = new ApplyTaskQueue(this::runCallback);
 
     LocalGroup(
             GroupInfo info,
             int nodeId,
             RaftGroupsConfig config,
             Journal journal,
-            GroupLog log,
-            GroupBodies bodies,
+            JournalRaftLog log,
+            JournalPayloadStore payloads,
             Clock clock,
-            GroupTime time,
+            GroupClock time,
             HoldRules rules,
-            Outbox outbox,
+            RaftOutbox outbox,
             long incarnation,
             GroupCommit commit,
             LargeCommands largeCommands,
-            Wake driver,
-            Wake apply) {
+            WorkSignal driverSignal,
+            WorkSignal applySignal) {
         this.info = info;
         this.id = info.id();
         this.name = info.name();
         this.nodeId = nodeId;
         this.snapshotLogBytes = config.snapshotLogBytes();
-        this.refusals = new Refusals(this, config.maxBytesUnderWay());
+        this.admission = new ProposalAdmission(this, config.maxPendingBytes());
         this.journal = journal;
         this.log = log;
-        this.bodies = bodies;
+        this.payloads = payloads;
         this.clock = clock;
         this.time = time;
         this.rules = rules;
         this.outbox = outbox;
         this.commit = commit;
         this.largeCommands = largeCommands;
-        this.current = new PresentBodies(() -> this.bodies, largeCommands);
-        this.driver = driver;
-        this.apply = apply;
-        this.submissions = new Submissions(this, outbox, config.maxBytesUnderWay(), incarnation);
+        this.payloadStore = new ChunkJoiningPayloadStore(() -> this.payloads, largeCommands);
+        this.driverSignal = driverSignal;
+        this.applySignal = applySignal;
+        this.forwarder = new ProposalForwarder(this, outbox, config.maxPendingBytes(), incarnation);
     }
 
     @Override
     public void execute(Runnable task, Runnable dropped) {
-        whenApplied(-1, task, why -> dropped.run());
+        whenApplied(-1, task, reason -> dropped.run());
     }
 
     String displayName(int node) {
@@ -162,8 +162,8 @@ final class LocalGroup implements RaftGroup {
     }
 
     @Override
-    public Bodies bodies() {
-        return current;
+    public PayloadStore payloads() {
+        return payloadStore;
     }
 
     @Override
@@ -173,7 +173,7 @@ final class LocalGroup implements RaftGroup {
 
     @Override
     public boolean acceptsLargeCommands() {
-        return writtenLevel.getAsInt() >= LargeCommands.LEVEL;
+        return maxFormatLevel.getAsInt() >= LargeCommands.LEVEL;
     }
 
     @Override
@@ -197,12 +197,12 @@ final class LocalGroup implements RaftGroup {
     }
 
     private void propose(Proposal proposal, boolean freeing) {
-        Outcome.Refused refused = refusal(proposal, freeing);
-        if (refused != null) {
-            proposal.completion().completed(refused);
+        ProposalOutcome.Rejected rejected = checkAdmission(proposal, freeing);
+        if (rejected != null) {
+            proposal.completion().onComplete(rejected);
             return;
         }
-        take(proposal);
+        enqueue(proposal);
     }
 
     @Override
@@ -211,85 +211,85 @@ final class LocalGroup implements RaftGroup {
                 proposal.durability() == Durability.QUORUM_FSYNC,
                 "a proposal of level %s cannot be submitted",
                 proposal.durability());
-        if (alone) {
+        if (soleVoter) {
             propose(proposal, freeing);
             return;
         }
-        Outcome.Refused refused = refusals.here(proposal);
-        if (refused != null) {
-            proposal.completion().completed(refused);
+        ProposalOutcome.Rejected rejected = admission.checkAvailable(proposal);
+        if (rejected != null) {
+            proposal.completion().onComplete(rejected);
             return;
         }
-        submissions.add(proposal, freeing);
+        forwarder.add(proposal, freeing);
         if (closed) {
-            submissions.endAll("the node is stopping", true);
+            forwarder.failAll("the node is stopping", true);
         }
         wakeDriver();
     }
 
     @Override
-    public void proposeInTurns(Executor endOfTurn) {
-        driver.invite(endOfTurn);
+    public void enableInlineCommit(Executor afterIteration) {
+        driverSignal.registerInlineWorker(afterIteration);
     }
 
     @Override
-    public GroupCommit commit() {
+    public GroupCommit groupCommit() {
         return commit;
     }
 
     /// Takes what was not [refused][#refusal].
-    void take(Proposal proposal) {
-        bytesUnderWay.addAndGet(proposal.bytes());
+    void enqueue(Proposal proposal) {
+        pendingBytes.addAndGet(proposal.bytes());
         proposals.add(proposal);
         if (closed) {
             // The node stopped between the question above and here: nobody else looks at the queue
             // any more.
-            refuseProposals("the node is stopping");
+            rejectQueuedProposals("the node is stopping");
         }
         wakeDriver();
     }
 
     /// See [Refusals#of].
-    Outcome.@Nullable Refused refusal(Proposal proposal, boolean freeing) {
-        return refusals.of(proposal, freeing);
+    ProposalOutcome.@Nullable Rejected checkAdmission(Proposal proposal, boolean freeing) {
+        return admission.checkAppend(proposal, freeing);
     }
 
     @Override
-    public void awaitReadable(Runnable ready, Consumer<Outcome> failed) {
-        if (fenced() || stopping) {
-            failed.accept(refusals.unavailable());
+    public void awaitReadable(Runnable ready, Consumer<ProposalOutcome> failed) {
+        if (isFenced() || stopping) {
+            failed.accept(admission.unavailable());
             return;
         }
         long deadline = clock.nanoTime() + ReadIndex.TIMEOUT_NANOS;
-        readers.add(new ReadIndex.Read(deadline, ready, failed));
+        readRequests.add(new ReadIndex.Read(deadline, ready, failed));
         if (closed) {
-            refuseReaders(new Outcome.Refused(Reason.UNAVAILABLE, "the node is stopping"));
+            rejectQueuedReads(new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the node is stopping"));
         }
         wakeDriver();
     }
 
     /// Apply thread: the group has a leader, and this member shows what that leader had committed when it was heard first, if anybody looks at it.
-    boolean serves() {
-        if (leads()) {
+    boolean isReady() {
+        if (isActiveLeader()) {
             return true;
         }
-        boolean follows = leader >= 0 && leader != nodeId && !fenced();
+        boolean follows = leader >= 0 && leader != nodeId && !isFenced();
         // Who wants something of queues asks their leader: a member that still gets what they hold
         // need not be waited for.
         return follows
                 && (info.kind() == GroupKind.QUEUES
-                        || log.heardLeader() && applied + 1 >= log.committedEnd());
+                        || log.hasLeaderHighWatermark() && applied + 1 >= log.committedEnd());
     }
 
     /// Leads, and everything of earlier terms is applied: leader time and reads build on that.
-    boolean leads() {
-        return leadingTerm() >= 0;
+    boolean isActiveLeader() {
+        return activeLeaderTerm() >= 0;
     }
 
     /// The term in which this member takes commands, or -1.
-    int leadingTerm() {
-        int led = leaderTerm;
-        return announcedTerm == led ? led : -1;
+    int activeLeaderTerm() {
+        int ledTerm = leaderTerm;
+        return notifiedTerm == ledTerm ? ledTerm : -1;
     }
 
     /// Runs `task` on the apply thread once `offset` is applied, or `failed` if that will not happen in this process.
@@ -298,8 +298,8 @@ final class LocalGroup implements RaftGroup {
         if (closed) {
             failApplyTasks("the node is stopping");
         }
-        apply.wake();
-        if (fenced()) {
+        applySignal.wake();
+        if (isFenced()) {
             wakeDriver();
         }
     }
@@ -310,48 +310,48 @@ final class LocalGroup implements RaftGroup {
 
     /// Apply thread: runs what has become due.
     void runApplyTasks() {
-        applyTasks.run(applied);
+        applyTasks.runDue(applied);
     }
 
     /// Apply thread, of a group that is fenced: nothing that waits here comes any more.
-    void endApplying() {
-        announceLost(announcedTerm);
+    void onApplierStopped() {
+        notifyLeadershipLost(notifiedTerm);
         failApplyTasks("raft group " + name + " is fenced");
         wakeDriver();
     }
 
-    void failApplyTasks(String why) {
-        applyTasks.failAll(why);
+    void failApplyTasks(String reason) {
+        applyTasks.failAll(reason);
     }
 
     /// Apply thread.
-    void announceGained(int gained) {
-        if (gained == leaderTerm) {
-            announcedTerm = gained;
-            listeners.forEach(listener -> guarded("a listener", () -> listener.gained(gained)));
+    void notifyLeadershipGained(int gainedTerm) {
+        if (gainedTerm == leaderTerm) {
+            notifiedTerm = gainedTerm;
+            listeners.forEach(listener -> runCallback("a listener", () -> listener.onLeadershipGained(gainedTerm)));
         }
     }
 
     /// Apply thread.
-    void announceLost(int led) {
-        if (led >= 0 && led == announcedTerm) {
-            announcedTerm = -1;
-            listeners.forEach(listener -> guarded("a listener", () -> listener.lost(led)));
+    void notifyLeadershipLost(int ledTerm) {
+        if (ledTerm >= 0 && ledTerm == notifiedTerm) {
+            notifiedTerm = -1;
+            listeners.forEach(listener -> runCallback("a listener", () -> listener.onLeadershipLost(ledTerm)));
         }
     }
 
     /// Runs what a domain gave us: its failure is its own and harms neither the group nor who waits behind it.
-    void guarded(String what, Runnable body) {
+    void runCallback(String description, Runnable callback) {
         try {
-            body.run();
+            callback.run();
         } catch (RuntimeException e) {
-            LOG.error("raft group {}: {} of a service failed; the group goes on", name, what, e);
+            LOG.error("raft group {}: {} of a service failed; the group goes on", name, description, e);
         }
     }
 
     @Override
-    public boolean hearsLeader() {
-        return hearsLeader && !fenced();
+    public boolean hasLiveLeader() {
+        return hasLiveLeader && !isFenced();
     }
 
     @Override
@@ -361,7 +361,7 @@ final class LocalGroup implements RaftGroup {
 
     @Override
     public boolean isReplicated() {
-        return !alone;
+        return !soleVoter;
     }
 
     @Override
@@ -372,16 +372,16 @@ final class LocalGroup implements RaftGroup {
     @Override
     public GroupStatus status() {
         Role role =
-                fenced() || newer != null
+                isFenced() || newerFormat != null
                         ? Role.FENCED
-                        : leads()
+                        : isActiveLeader()
                                 ? Role.LEADER
                                 : leader < 0 || leader == nodeId ? Role.STARTING : Role.FOLLOWER;
         ReadIndex index = reads;
         if (role == Role.FOLLOWER && index != null && !index.voters().contains(nodeId)) {
             role = Role.OBSERVER;
         }
-        GroupLog present = log;
+        JournalRaftLog current = log;
         return new GroupStatus(
                 id,
                 name,
@@ -390,13 +390,13 @@ final class LocalGroup implements RaftGroup {
                 leader,
                 index == null ? List.of(nodeId) : index.voters(),
                 applied,
-                present.committedEnd(),
-                present.endOffset().offset(),
+                current.committedEnd(),
+                current.endOffset().offset(),
                 snapshotOffset,
-                present.startOffset(),
-                bytesUnderWay.get(),
+                current.startOffset(),
+                pendingBytes.get(),
                 rebuilds,
-                present.appendedBytes());
+                current.appendedBytes());
     }
 
     @Override
@@ -406,11 +406,11 @@ final class LocalGroup implements RaftGroup {
                 () -> {
                     listeners.add(listener);
                     // Not leaderTerm: that is set before earlier terms are applied.
-                    if (announcedTerm >= 0) {
-                        listener.gained(announcedTerm);
+                    if (notifiedTerm >= 0) {
+                        listener.onLeadershipGained(notifiedTerm);
                     }
                 },
-                why -> listeners.add(listener));
+                reason -> listeners.add(listener));
     }
 
     /// Takes the group out of service; the others go on. What waits is answered here and by the next turns of the driver and the
@@ -418,86 +418,86 @@ final class LocalGroup implements RaftGroup {
     ///
     /// @param what what failed, for the log
     /// @param applying the offset of the entry that could not be applied, or -1
-    void fence(String what, Throwable cause, long applying) {
-        fence(new Fence(what, cause, applying, false));
+    void fence(String description, Throwable cause, long failedOffset) {
+        fence(new Fence(description, cause, failedOffset, false));
     }
 
-    void fence(String what, Throwable cause) {
-        fence(new Fence(what, cause, -1, false));
+    void fence(String description, Throwable cause) {
+        fence(new Fence(description, cause, -1, false));
     }
 
     /// Takes the group out of service until the node is restarted.
-    void fenceForGood(String what, Throwable cause) {
-        fence(new Fence(what, cause, -1, true));
+    void fencePermanently(String description, Throwable cause) {
+        fence(new Fence(description, cause, -1, true));
     }
 
-    private void fence(Fence wanted) {
+    private void fence(Fence requested) {
         synchronized (this) {
             Fence before = fence;
-            if (before != null && (before.forGood || !wanted.forGood)) {
+            if (before != null && (before.permanent || !requested.permanent)) {
                 return;
             }
-            fence = wanted;
+            fence = requested;
             leaderTerm = -1;
         }
-        if (wanted.forGood || journal.failed()) {
+        if (requested.permanent || journal.hasFailed()) {
             LOG.error(
                     "raft group {} is fenced until the node is restarted, after a failure in {}: {}",
                     name,
-                    wanted.what,
-                    wanted.cause.toString());
+                    requested.activity,
+                    requested.cause.toString());
         } else {
             LOG.error(
                     "raft group {} is fenced after a failure in {}; the other groups go on",
                     name,
-                    wanted.what,
-                    wanted.cause);
+                    requested.activity,
+                    requested.cause);
         }
-        abandon("raft group " + name + " was fenced: " + wanted.cause);
-        if (wanted.forGood) {
-            submissions.endAll("raft group " + name + " is fenced", true);
+        failProposals("raft group " + name + " was fenced: " + requested.cause);
+        if (requested.permanent) {
+            forwarder.failAll("raft group " + name + " is fenced", true);
         }
-        apply.wake();
+        applySignal.wake();
         wakeDriver();
     }
 
-    boolean fenced() {
+    boolean isFenced() {
         return fence != null;
     }
 
     @Override
-    public boolean staysFenced() {
-        Fence present = fence;
-        return newer != null || present != null && (present.forGood || givenUp);
+    public boolean isPermanentlyFenced() {
+        Fence current = fence;
+        return newerFormat != null || current != null && (current.permanent || rebuildAborted);
     }
 
     @Override
     public long timeMs() {
-        return time.nowMs(alone);
+        return time.nowMs(soleVoter);
     }
 
     /// Apply thread: an entry or a snapshot is of a later release. The member goes on to store and to vote; its views stay as they are, and it does not lead.
-    void waitForRelease(NewerFormatException unread, long offset) {
-        if (newer == null) {
-            newer = unread;
+    void onNewerFormat(NewerFormatException exception, long offset) {
+        if (newerFormat == null) {
+            newerFormat = exception;
             LOG.error(
                     "raft group {} waits for a later release at offset {}: {}. Nothing is damaged: start the release that wrote it",
                     name,
                     offset,
-                    unread.getMessage());
-            announceLost(announcedTerm);
-            abandon("raft group " + name + " waits for a later release");
+                    exception.getMessage());
+            notifyLeadershipLost(notifiedTerm);
+            failProposals("raft group " + name + " waits for a later release");
         }
     }
 
-    @Nullable NewerFormatException newer() {
-        return newer;
+    @Nullable NewerFormatException newerFormat() {
+        return newerFormat;
     }
 
     /// Driver thread: nobody tries to bring the group back any more.
-    void giveUp() {
-        givenUp = true;
-        submissions.endAll("raft group " + name + " is fenced", true);
+    void abortRebuild() {
+        rebuildAborted = true;
+        forwarder.failAll("raft group " + name + " is fenced", true);
     }
 
     @Nullable Fence fence() {
@@ -505,24 +505,24 @@ final class LocalGroup implements RaftGroup {
     }
 
     /// Driver thread: the rebuild failed too.
-    synchronized void rebuildFailed(Throwable cause) {
+    synchronized void onRebuildFailed(Throwable cause) {
         Fence before = Check.present(fence, "group %d is not fenced", id);
-        fence = new Fence("its rebuild", cause, -1, before.forGood);
+        fence = new Fence("its rebuild", cause, -1, before.permanent);
     }
 
     /// Driver thread: the group begins anew with this log, as after a restart of the node; it is still fenced.
-    void beginAnew(GroupLog fresh, GroupBodies freshBodies) {
-        log = fresh;
-        bodies = freshBodies;
+    void resetStorage(JournalRaftLog newLog, JournalPayloadStore newPayloads) {
+        log = newLog;
+        payloads = newPayloads;
         leaderTerm = -1;
         leader = -1;
-        memoryEnd = 0;
+        memoryOnlyEnd = 0;
     }
 
     /// Driver thread: back in service with new halves; false if meanwhile something happened that only a restart mends.
     synchronized boolean unfence() {
         Fence before = Check.present(fence, "group %d is not fenced", id);
-        if (before.forGood) {
+        if (before.permanent) {
             return false;
         }
         fence = null;
@@ -533,67 +533,67 @@ final class LocalGroup implements RaftGroup {
     /// After the threads have ended: answers whatever is left, and whatever still comes.
     void close() {
         closed = true;
-        abandon("the node is stopping");
-        submissions.endAll("the node is stopping", true);
+        failProposals("the node is stopping");
+        forwarder.failAll("the node is stopping", true);
         failApplyTasks("the node is stopping");
-        Outcome stopped = new Outcome.Refused(Reason.UNAVAILABLE, "the node is stopping");
+        ProposalOutcome stopped = new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the node is stopping");
         ReadIndex index = reads;
         if (index != null) {
             index.failAll(stopped);
         }
-        refuseReaders(stopped);
+        rejectQueuedReads(stopped);
     }
 
     /// Answers everything that is under way: what was appended may have happened, what was not did not.
-    void abandon(String why) {
-        refuseProposals(why);
-        pending.endAll(why);
+    void failProposals(String reason) {
+        rejectQueuedProposals(reason);
+        pending.failAll(reason);
     }
 
-    private void refuseProposals(String why) {
+    private void rejectQueuedProposals(String reason) {
         for (Proposal p = proposals.poll(); p != null; p = proposals.poll()) {
-            answered(p, new Outcome.Refused(Reason.UNAVAILABLE, why));
+            complete(p, new ProposalOutcome.Rejected(Reason.UNAVAILABLE, reason));
         }
     }
 
-    void refuseReaders(Outcome outcome) {
-        for (ReadIndex.Read read = readers.poll(); read != null; read = readers.poll()) {
-            ReadIndex.Read refused = read;
-            guarded("a read", () -> refused.failed().accept(outcome));
+    void rejectQueuedReads(ProposalOutcome outcome) {
+        for (ReadIndex.Read read = readRequests.poll(); read != null; read = readRequests.poll()) {
+            ReadIndex.Read rejected = read;
+            runCallback("a read", () -> rejected.failed().accept(outcome));
         }
     }
 
-    void answered(Proposal proposal, Outcome outcome) {
-        bytesUnderWay.addAndGet(-proposal.bytes());
-        guarded("a completion", () -> proposal.completion().completed(outcome));
+    void complete(Proposal proposal, ProposalOutcome outcome) {
+        pendingBytes.addAndGet(-proposal.bytes());
+        runCallback("a completion", () -> proposal.completion().onComplete(outcome));
     }
 
     /// The driver's half has something to do. Any thread.
     void wakeDriver() {
-        stirred = true;
-        driver.wake();
+        active = true;
+        driverSignal.wake();
     }
 
     /// Runs a task with the next turn of the driver's half. Any thread.
-    void onDriver(Runnable task) {
+    void runOnDriver(Runnable task) {
         driverTasks.add(task);
         wakeDriver();
     }
 
     /// Bodies need less of the journal than before. Any thread.
-    void bodiesLetGo() {
-        bodiesLetGo.set(true);
+    void onPayloadsReleased() {
+        payloadsReleased.set(true);
         wakeDriver();
     }
 
     /// Who waits for an entry of the log.
-    interface Waiting {
-        void answered(Outcome outcome);
+    interface OutcomeListener {
+        void onOutcome(ProposalOutcome outcome);
     }
 
     /// Why a group is out of service.
     ///
     /// @param applying the offset of the entry that could not be applied, or -1
     /// @param forGood only a restart of the node may help
-    record Fence(String what, Throwable cause, long applying, boolean forGood) {}
+    record Fence(String activity, Throwable cause, long failedOffset, boolean permanent) {}
 }

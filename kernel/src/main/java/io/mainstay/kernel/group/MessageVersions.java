@@ -13,12 +13,12 @@ import java.util.TreeMap;
 public record MessageVersions(Map<Short, Range> ranges) {
 
     /// What this release reads.
-    public static final MessageVersions OURS = ours();
+    public static final MessageVersions SUPPORTED = supported();
 
     /// @param lowest and `highest` both belong to it
     public record Range(short lowest, short highest) {}
 
-    private static MessageVersions ours() {
+    private static MessageVersions supported() {
         Map<Short, Range> ranges = new TreeMap<>();
         for (ApiKeys api :
                 List.of(
@@ -41,9 +41,9 @@ public record MessageVersions(Map<Short, Range> ranges) {
     }
 
     /// The newest version of a message that both sides know, or -1.
-    short common(short api) {
+    short highestCommon(short api) {
         Range theirs = ranges.get(api);
-        Range own = OURS.ranges.get(api);
+        Range own = SUPPORTED.ranges.get(api);
         if (theirs == null || own == null) {
             return -1;
         }

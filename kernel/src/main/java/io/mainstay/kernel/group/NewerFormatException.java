@@ -6,8 +6,8 @@ public final class NewerFormatException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /// @param what was read, and what can be
-    public NewerFormatException(String what) {
-        super(what);
+    public NewerFormatException(String message) {
+        super(message);
     }
 
     public NewerFormatException(int level) {

@@ -24,30 +24,30 @@ import java.util.zip.CRC32C;
 record NodeIdentity(
         int format,
         int nodeId,
-        int queueGroups,
+        int dataGroups,
         int serviceGroups,
         String clusterId,
         Uuid directoryId,
         boolean joined,
-        boolean queuesFromOthers,
-        boolean queuesAnew) {
+        boolean dataFromOthers,
+        boolean dataResetPending) {
 
     /// Of a directory that founded its cluster.
     NodeIdentity(
             int format,
             int nodeId,
-            int queueGroups,
+            int dataGroups,
             int serviceGroups,
             String clusterId,
             Uuid directoryId) {
-        this(format, nodeId, queueGroups, serviceGroups, clusterId, directoryId, false);
+        this(format, nodeId, dataGroups, serviceGroups, clusterId, directoryId, false);
     }
 
     /// Of a directory that has all groups from the same place.
     NodeIdentity(
             int format,
             int nodeId,
-            int queueGroups,
+            int dataGroups,
             int serviceGroups,
             String clusterId,
             Uuid directoryId,
@@ -55,7 +55,7 @@ record NodeIdentity(
         this(
                 format,
                 nodeId,
-                queueGroups,
+                dataGroups,
                 serviceGroups,
                 clusterId,
                 directoryId,
@@ -69,67 +69,67 @@ record NodeIdentity(
 
     private static final String FILE = "identity";
     private static final String JOINED = "joined=true";
-    private static final String QUEUES_FROM_OTHERS = "queues.from-others=true";
-    private static final String QUEUES_ANEW = "queues.anew=true";
+    private static final String DATA_FROM_OTHERS = "queues.from-others=true";
+    private static final String DATA_RESET_PENDING = "queues.anew=true";
     private static final String CHECKSUM = "crc32c";
     private static final int MAX_BYTES = 1024;
 
     /// In the present format, with groups for queues only.
-    NodeIdentity(int nodeId, int queueGroups, String clusterId, Uuid directoryId) {
-        this(FORMAT, nodeId, queueGroups, 0, clusterId, directoryId);
+    NodeIdentity(int nodeId, int dataGroups, String clusterId, Uuid directoryId) {
+        this(FORMAT, nodeId, dataGroups, 0, clusterId, directoryId);
     }
 
     static NodeIdentity load(Platform platform, RaftGroupsConfig config) throws IOException {
         Disk disk = platform.disk();
         if (!disk.exists(FILE)) {
-            RaftGroupsConfig.Joined joins = config.joins();
-            NodeIdentity fresh =
+            RaftGroupsConfig.JoinInfo joins = config.joinInfo();
+            NodeIdentity created =
                     new NodeIdentity(
                             FORMAT,
                             config.nodeId(),
-                            joins != null ? joins.queueGroups() : config.queueGroups(),
+                            joins != null ? joins.dataGroups() : config.dataGroups(),
                             config.serviceGroups(),
-                            joins != null ? joins.cluster() : uuid(platform).toString(),
-                            joins != null ? Uuid.fromString(joins.directory()) : uuid(platform),
+                            joins != null ? joins.cluster() : randomUuid(platform).toString(),
+                            joins != null ? Uuid.fromString(joins.directory()) : randomUuid(platform),
                             joins != null);
-            fresh.write(disk);
-            return fresh;
+            created.write(disk);
+            return created;
         }
-        NodeIdentity known = read(disk);
-        if (!known.hasQueuesFromOthers()) {
-            refuseOther(disk, known.queueGroups, config.queueGroups());
+        NodeIdentity stored = read(disk);
+        if (!stored.joinsDataGroups()) {
+            requireSameGroupCount(disk, stored.dataGroups, config.dataGroups());
         }
-        return known;
+        return stored;
     }
 
     /// See [RaftGroups#queueGroups].
-    static int queueGroups(Disk disk, int configured) throws IOException {
+    static int dataGroups(Disk disk, int configured) throws IOException {
         if (!disk.exists(FILE)) {
             return configured;
         }
-        NodeIdentity known = read(disk);
-        if (known.hasQueuesFromOthers()) {
+        NodeIdentity stored = read(disk);
+        if (stored.joinsDataGroups()) {
             // Its cluster says which groups there are.
             return configured;
         }
-        int present = known.queueGroups;
-        if (configured != RaftGroupsConfig.DEFAULT.queueGroups()) {
-            refuseOther(disk, present, configured);
+        int actual = stored.dataGroups;
+        if (configured != RaftGroupsConfig.DEFAULT.dataGroups()) {
+            requireSameGroupCount(disk, actual, configured);
         }
-        return present;
+        return actual;
     }
 
-    private static void refuseOther(Disk disk, int present, int configured) throws IOException {
-        if (present != configured) {
+    private static void requireSameGroupCount(Disk disk, int actual, int configured) throws IOException {
+        if (actual != configured) {
             throw new IOException(
                     "groups.data is "
                             + configured
                             + ", but "
                             + disk.describe(FILE)
                             + " was made with "
-                            + present
+                            + actual
                             + ", which cannot be changed: leave the key out or set it to "
-                            + present);
+                            + actual);
         }
     }
 
@@ -138,30 +138,30 @@ record NodeIdentity(
         return new NodeIdentity(
                 FORMAT,
                 nodeId,
-                queueGroups,
+                dataGroups,
                 services,
                 clusterId,
                 directoryId,
                 joined,
-                queuesFromOthers,
-                queuesAnew);
+                dataFromOthers,
+                dataResetPending);
     }
 
-    private boolean hasQueuesFromOthers() {
-        return joined || queuesFromOthers;
+    private boolean joinsDataGroups() {
+        return joined || dataFromOthers;
     }
 
     /// The same directory with members of the groups that hold queues, which others have already; none if `groups` is 0.
-    NodeIdentity with(int groups) {
-        return queues(groups, !joined, groups > 0);
+    NodeIdentity withDataGroups(int groups) {
+        return withData(groups, !joined, groups > 0);
     }
 
     /// The same directory after the journal's records of these groups were forgotten.
-    NodeIdentity begun() {
-        return queues(queueGroups, queuesFromOthers, false);
+    NodeIdentity afterDataReset() {
+        return withData(dataGroups, dataFromOthers, false);
     }
 
-    private NodeIdentity queues(int groups, boolean fromOthers, boolean anew) {
+    private NodeIdentity withData(int groups, boolean fromOthers, boolean resetPending) {
         return new NodeIdentity(
                 format,
                 nodeId,
@@ -171,30 +171,30 @@ record NodeIdentity(
                 directoryId,
                 joined,
                 fromOthers,
-                anew);
+                resetPending);
     }
 
     /// The same directory, and so the same voter, in a cluster that nobody knows yet.
     ///
     /// @param groups with queues, if the directory has none: they were on other nodes
-    NodeIdentity ofNewCluster(Platform platform, int groups) {
+    NodeIdentity withNewClusterId(Platform platform, int groups) {
         return new NodeIdentity(
                 format,
                 nodeId,
-                queueGroups == 0 ? groups : queueGroups,
+                dataGroups == 0 ? groups : dataGroups,
                 serviceGroups,
-                uuid(platform).toString(),
+                randomUuid(platform).toString(),
                 directoryId,
                 false,
                 false,
-                queueGroups == 0 || queuesAnew);
+                dataGroups == 0 || dataResetPending);
     }
 
     /// The raft groups with a member here, in the order of their ids.
     List<GroupInfo> groups(boolean scratch) {
         List<GroupInfo> groups = new ArrayList<>();
         groups.add(GroupInfo.of(GroupKind.META.id(1)));
-        for (int number = 1; number <= queueGroups; number++) {
+        for (int number = 1; number <= dataGroups; number++) {
             groups.add(GroupInfo.of(GroupKind.QUEUES.id(number)));
         }
         for (int number = 1; number <= serviceGroups; number++) {
@@ -208,15 +208,15 @@ record NodeIdentity(
     }
 
     /// Whether this directory begins the group: the others are there before it.
-    boolean founds(int group) {
+    boolean bootstraps(int group) {
         return switch (GroupKind.of(group)) {
             case SCRATCH, SINGLE -> true;
-            case QUEUES -> !hasQueuesFromOthers();
+            case QUEUES -> !joinsDataGroups();
             case META, SERVICES -> !joined;
         };
     }
 
-    static Uuid uuid(Platform platform) {
+    static Uuid randomUuid(Platform platform) {
         return new Uuid(platform.random().nextLong() | 1, platform.random().nextLong());
     }
 
@@ -226,21 +226,21 @@ record NodeIdentity(
                                 .formatted(
                                         format,
                                         nodeId,
-                                        queueGroups,
+                                        dataGroups,
                                         serviceGroups,
                                         clusterId,
                                         directoryId)
                         + (joined ? JOINED + "\n" : "")
-                        + (queuesFromOthers ? QUEUES_FROM_OTHERS + "\n" : "")
-                        + (queuesAnew ? QUEUES_ANEW + "\n" : "");
+                        + (dataFromOthers ? DATA_FROM_OTHERS + "\n" : "")
+                        + (dataResetPending ? DATA_RESET_PENDING + "\n" : "");
         String text = fields + CHECKSUM + "=" + checksum(fields) + "\n";
-        String unfinished = FILE + ".tmp";
-        try (Disk.File file = disk.open(unfinished, true)) {
+        String temporary = FILE + ".tmp";
+        try (Disk.File file = disk.open(temporary, true)) {
             file.truncate(0);
             file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
             file.sync();
         }
-        disk.rename(unfinished, FILE);
+        disk.rename(temporary, FILE);
         disk.syncDirectory("");
     }
 
@@ -265,7 +265,7 @@ record NodeIdentity(
                                 + FORMAT
                                 + ": start that release again, or restore a backup");
             }
-            refuseDamage(format, text);
+            verifyChecksum(format, text);
             return new NodeIdentity(
                     format,
                     Integer.parseInt(value(text, "node.id")),
@@ -274,15 +274,15 @@ record NodeIdentity(
                     value(text, "cluster"),
                     Uuid.fromString(value(text, "directory")),
                     text.lines().anyMatch(JOINED::equals),
-                    text.lines().anyMatch(QUEUES_FROM_OTHERS::equals),
-                    text.lines().anyMatch(QUEUES_ANEW::equals));
+                    text.lines().anyMatch(DATA_FROM_OTHERS::equals),
+                    text.lines().anyMatch(DATA_RESET_PENDING::equals));
         } catch (IllegalArgumentException e) {
             throw new IOException(disk.describe(FILE) + " is damaged: " + e.getMessage(), e);
         }
     }
 
     /// Format 1 had no checksum.
-    private static void refuseDamage(int format, String text) {
+    private static void verifyChecksum(int format, String text) {
         if (format == 1) {
             return;
         }

@@ -35,7 +35,7 @@ final class PayloadUploads {
     /// Adds a chunk if it is the next one.
     ///
     /// @return how many bytes of the payload are here; -1 if there is no memory for it
-    int add(Key key, Frame.PayloadChunk chunk, long now) {
+    int add(Key key, RaftFrame.PayloadChunk chunk, long now) {
         Upload upload = open.get(key);
         if (upload == null) {
             if (chunk.position() > 0) {
@@ -79,7 +79,7 @@ final class PayloadUploads {
                     .removeIf(
                             upload -> {
                                 boolean expired =
-                                        now - upload.lastChunkAt >= Submissions.TIMEOUT_NANOS;
+                                        now - upload.lastChunkAt >= ProposalForwarder.TIMEOUT_NANOS;
                                 if (expired) {
                                     memory.release(upload.bytes.capacity());
                                 }

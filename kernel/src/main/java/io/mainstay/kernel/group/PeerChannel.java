@@ -44,28 +44,28 @@ import java.util.concurrent.TimeUnit;
 final class PeerChannel implements NetworkChannel {
 
     /// How often a leader is asked for nothing of its snapshot.
-    private static final long NOTHING_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long EMPTY_FETCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     static final ListenerName LISTENER = new ListenerName("PEER");
 
     private final LocalGroup group;
     private final JournalStateStore store;
-    private final Outbox outbox;
+    private final RaftOutbox outbox;
     private final HoldRules rules;
-    private final Voters founders;
+    private final InitialVoters initialVoters;
     private final long incarnation;
 
     /// The engine has at most one request under way to a node: a newer one means that it gave the older one up.
-    private final Map<Integer, Asked> asked = new HashMap<>();
+    private final Map<Integer, InFlightRequest> inFlight = new HashMap<>();
 
-    private final Map<Integer, Long> fetchedTo = new HashMap<>();
+    private final Map<Integer, Long> fetchOffsets = new HashMap<>();
 
-    private final Intake intake;
-    private final EngineTime time;
-    private final CommitNews news;
+    private final SnapshotFetcher snapshotFetcher;
+    private final EngineClock time;
+    private final CommitNotifyPolicy notifyPolicy;
 
     /// Answers that the engine gets later.
-    private final Queue<Later> later = new ArrayDeque<>();
+    private final Queue<DelayedResponse> delayedResponses = new ArrayDeque<>();
 
     private @Nullable KafkaRaftClient<ByteBuffer> client;
     private int correlationId;
@@ -76,21 +76,21 @@ final class PeerChannel implements NetworkChannel {
     PeerChannel(
             LocalGroup group,
             JournalStateStore store,
-            Outbox outbox,
+            RaftOutbox outbox,
             HoldRules rules,
-            Voters founders,
+            InitialVoters initialVoters,
             long incarnation,
-            Intake intake,
-            EngineTime time) {
+            SnapshotFetcher snapshotFetcher,
+            EngineClock time) {
         this.group = group;
         this.store = store;
         this.outbox = outbox;
         this.rules = rules;
-        this.founders = founders;
+        this.initialVoters = initialVoters;
         this.incarnation = incarnation;
-        this.intake = intake;
+        this.snapshotFetcher = snapshotFetcher;
         this.time = time;
-        this.news = new CommitNews(group.info.kind());
+        this.notifyPolicy = new CommitNotifyPolicy(group.info.kind());
     }
 
     void attach(KafkaRaftClient<ByteBuffer> engine) {
@@ -98,21 +98,21 @@ final class PeerChannel implements NetworkChannel {
     }
 
     /// Behind the last entry that the log of another member has, as its last question said; -1: it asked for none.
-    long fetchedTo(int node) {
-        return fetchedTo.getOrDefault(node, -1L);
+    long fetchOffsetOf(int node) {
+        return fetchOffsets.getOrDefault(node, -1L);
     }
 
-    void successor(int node) {
+    void setSuccessor(int node) {
         successor = node;
     }
 
     /// The engine names those first that have most of the log; whoever is first begins its election at once.
-    private void putFirst(EndQuorumEpochRequestData end) {
+    private void preferSuccessor(EndQuorumEpochRequestData end) {
         for (var topic : end.topics()) {
             for (var partition : topic.partitions()) {
                 List<EndQuorumEpochRequestData.ReplicaInfo> candidates =
                         new ArrayList<>(partition.preferredCandidates());
-                candidates.sort(Comparator.comparing(who -> who.candidateId() != successor));
+                candidates.sort(Comparator.comparing(candidate -> candidate.candidateId() != successor));
                 partition.setPreferredCandidates(candidates);
             }
         }
@@ -128,58 +128,58 @@ final class PeerChannel implements NetworkChannel {
         Node node = request.destination();
         ApiMessage message = request.data();
         if (message instanceof EndQuorumEpochRequestData end && successor >= 0) {
-            putFirst(end);
+            preferSuccessor(end);
         }
         CompletableFuture<RaftResponse.Inbound> future = new CompletableFuture<>();
         // A node that the engine knows by its address only has a negative id.
         int id =
                 node.id() >= 0
                         ? node.id()
-                        : founders.idOf(node.host(), node.port(), outbox.peers());
+                        : initialVoters.idOf(node.host(), node.port(), outbox.peers());
         if (id == group.nodeId || id < 0) {
             future.complete(unreachable(request));
             return future;
         }
         if (message instanceof FetchRequestData fetch) {
-            waitForMore(fetch);
+            delayCommitNotification(fetch);
         }
-        if (message instanceof FetchSnapshotRequestData snapshot && !mayFetch(snapshot, id)) {
+        if (message instanceof FetchSnapshotRequestData snapshot && !isReadyForSnapshot(snapshot, id)) {
             snapshot.setMaxBytes(0);
         }
-        MessageVersions known = outbox.readBy(id);
+        MessageVersions peerVersions = outbox.versionsOf(id);
         ByteBuffer frame;
         try {
             // Of a node that is away nothing is known: it will be seen that it is away.
             frame =
                     encode(
                             request,
-                            (known == null ? MessageVersions.OURS : known)
-                                    .common(message.apiKey()));
+                            (peerVersions == null ? MessageVersions.SUPPORTED : peerVersions)
+                                    .highestCommon(message.apiKey()));
         } catch (UnsupportedVersionException e) {
             // The engine has another way for some of these, such as a vote without a vote before.
-            future.complete(failed(request, Errors.UNSUPPORTED_VERSION));
+            future.complete(errorResponse(request, Errors.UNSUPPORTED_VERSION));
             return future;
         }
-        asked.put(id, new Asked(request, future));
-        outbox.ask(
+        inFlight.put(id, new InFlightRequest(request, future));
+        outbox.sendRequest(
                 id,
                 frame,
-                rules.request(ApiKeys.forId(message.apiKey()), outbox.journalEnd()),
+                rules.requestSyncPosition(ApiKeys.forId(message.apiKey()), outbox.journalEnd()),
                 () -> future.complete(unreachable(request)));
         return future;
     }
 
-    private void waitForMore(FetchRequestData fetch) {
+    private void delayCommitNotification(FetchRequestData fetch) {
         var partition = fetch.topics().get(0).partitions().get(0);
-        boolean mayWait =
+        boolean mayDelay =
                 partition.highWatermark() >= 0
                         && partition.highWatermark() < partition.fetchOffset()
-                        && !group.submissions.waits();
-        int untoldMs = news.untoldMs(partition.fetchOffset(), mayWait, group.clock.nanoTime());
-        if (untoldMs > 0) {
+                        && !group.forwarder.hasPending();
+        int delayMs = notifyPolicy.maxDelayMs(partition.fetchOffset(), mayDelay, group.clock.nanoTime());
+        if (delayMs > 0) {
             // The engine's word for who is not to be told.
             partition.setHighWatermark(Long.MAX_VALUE);
-            fetch.setMaxWaitMs(Math.min(fetch.maxWaitMs(), untoldMs));
+            fetch.setMaxWaitMs(Math.min(fetch.maxWaitMs(), delayMs));
         }
     }
 
@@ -189,9 +189,9 @@ final class PeerChannel implements NetworkChannel {
         if (version < 0) {
             throw new UnsupportedVersionException("no version in common");
         }
-        return Frame.encode(
+        return RaftFrame.encode(
                 group.id,
-                Frame.REQUEST,
+                RaftFrame.REQUEST,
                 version,
                 request.correlationId(),
                 incarnation,
@@ -199,10 +199,10 @@ final class PeerChannel implements NetworkChannel {
     }
 
     private static RaftResponse.Inbound unreachable(RaftRequest.Outbound request) {
-        return failed(request, Errors.BROKER_NOT_AVAILABLE);
+        return errorResponse(request, Errors.BROKER_NOT_AVAILABLE);
     }
 
-    private static RaftResponse.Inbound failed(RaftRequest.Outbound request, Errors error) {
+    private static RaftResponse.Inbound errorResponse(RaftRequest.Outbound request, Errors error) {
         return new RaftResponse.Inbound(
                 request.correlationId(),
                 RaftUtil.errorResponse(ApiKeys.forId(request.data().apiKey()), error),
@@ -210,56 +210,56 @@ final class PeerChannel implements NetworkChannel {
     }
 
     /// The connection to `node` ended: what was asked on it is not answered any more, and the engine asks somebody else, or again.
-    void ended(int node) {
-        Asked waiting = asked.remove(node);
-        if (waiting != null) {
-            waiting.future.complete(unreachable(waiting.request));
+    void onDisconnected(int node) {
+        InFlightRequest pending = inFlight.remove(node);
+        if (pending != null) {
+            pending.future.complete(unreachable(pending.request));
         }
     }
 
     /// An answer from `node` to what the engine asked; one that nobody waits for is dropped.
-    void answered(int node, Frame frame) {
-        Asked waiting = asked.get(node);
-        if (waiting == null
+    void onResponse(int node, RaftFrame frame) {
+        InFlightRequest pending = inFlight.get(node);
+        if (pending == null
                 || frame.incarnation() != incarnation
-                || frame.correlationId() != waiting.request.correlationId()) {
+                || frame.correlationId() != pending.request.correlationId()) {
             return;
         }
-        asked.remove(node);
+        inFlight.remove(node);
         ApiMessage message = ApiKeys.forId(frame.api()).messageType.newResponse();
         message.read(new ByteBufferAccessor(frame.body()), frame.version());
-        RaftResponse.Inbound answer =
+        RaftResponse.Inbound response =
                 new RaftResponse.Inbound(
-                        frame.correlationId(), message, waiting.request.destination());
-        if (waiting.request.data() instanceof FetchSnapshotRequestData snapshot
+                        frame.correlationId(), message, pending.request.destination());
+        if (pending.request.data() instanceof FetchSnapshotRequestData snapshot
                 && snapshot.maxBytes() == 0) {
-            later.add(
-                    new Later(
-                            group.clock.nanoTime() + NOTHING_AGAIN_NANOS, waiting.future, answer));
+            delayedResponses.add(
+                    new DelayedResponse(
+                            group.clock.nanoTime() + EMPTY_FETCH_INTERVAL_NANOS, pending.future, response));
         } else {
-            waiting.future.complete(answer);
+            pending.future.complete(response);
         }
     }
 
     /// Whether everything is here that has to be before the snapshot is.
-    private boolean mayFetch(FetchSnapshotRequestData request, int node) {
+    private boolean isReadyForSnapshot(FetchSnapshotRequestData request, int node) {
         if (group.info.kind() != GroupKind.QUEUES) {
             return true;
         }
         var snapshot = request.topics().get(0).partitions().get(0).snapshotId();
-        return intake.wants(new OffsetAndEpoch(snapshot.endOffset(), snapshot.epoch()), node);
+        return snapshotFetcher.prepare(new OffsetAndEpoch(snapshot.endOffset(), snapshot.epoch()), node);
     }
 
     /// Before the engine is polled; returns the nanoseconds until there is more.
-    long turn() {
-        long wait = intake.turn();
+    long tick() {
+        long wait = snapshotFetcher.tick();
         long now = group.clock.nanoTime();
-        while (!later.isEmpty() && later.element().at - now <= 0) {
-            Later due = later.remove();
-            if (intake.isOutdated()
-                    && due.answer.data() instanceof FetchSnapshotResponseData told) {
+        while (!delayedResponses.isEmpty() && delayedResponses.element().at - now <= 0) {
+            DelayedResponse due = delayedResponses.remove();
+            if (snapshotFetcher.consumeOutdated()
+                    && due.response.data() instanceof FetchSnapshotResponseData snapshotResponse) {
                 // The engine begins anew, with the leader's latest.
-                told.topics()
+                snapshotResponse.topics()
                         .forEach(
                                 topic ->
                                         topic.partitions()
@@ -269,27 +269,27 @@ final class PeerChannel implements NetworkChannel {
                                                                         Errors.SNAPSHOT_NOT_FOUND
                                                                                 .code())));
             }
-            due.future.complete(due.answer);
+            due.future.complete(due.response);
         }
-        return later.isEmpty() ? wait : Math.min(wait, later.element().at - now);
+        return delayedResponses.isEmpty() ? wait : Math.min(wait, delayedResponses.element().at - now);
     }
 
-    boolean waitsForSync() {
-        return intake.waitsForSync();
+    boolean isWaitingForSync() {
+        return snapshotFetcher.isWaitingForSync();
     }
 
     /// `node` asks.
-    void asked(int node, Frame frame) {
+    void onRequest(int node, RaftFrame frame) {
         ApiKeys api = ApiKeys.forId(frame.api());
         if (api == ApiKeys.API_VERSIONS) {
-            answer(node, frame, versions());
+            respond(node, frame, apiVersions());
             return;
         }
         ApiMessage message = api.messageType.newRequest();
         message.read(new ByteBufferAccessor(frame.body()), frame.version());
         if (message instanceof FetchRequestData fetch) {
             long offset = fetch.topics().get(0).partitions().get(0).fetchOffset();
-            fetchedTo.put(node, offset);
+            fetchOffsets.put(node, offset);
             group.acks.onFetch(
                     node, fetch.topics().get(0).partitions().get(0).lastFetchedEpoch(), offset);
             if (offset >= Math.max(1, group.snapshotOffset)) {
@@ -298,7 +298,7 @@ final class PeerChannel implements NetworkChannel {
         }
         if (message instanceof EndQuorumEpochRequestData end && end.leaderEndpoints().isEmpty()) {
             // A receiver that does not know the leader as a voter yet would not know where it is.
-            InetSocketAddress address = Voters.addressOf(node);
+            InetSocketAddress address = InitialVoters.addressOf(node);
             end.leaderEndpoints()
                     .add(
                             new EndQuorumEpochRequestData.LeaderEndpoint()
@@ -309,7 +309,7 @@ final class PeerChannel implements NetworkChannel {
         KafkaRaftClient<ByteBuffer> engine =
                 Check.present(client, "group %d: a request before the start", group.id);
         if (message instanceof VoteRequestData) {
-            EngineAccess.forgetSilentLeader(engine, node, time.milliseconds());
+            EngineAccess.forgetUnreachableLeader(engine, node, time.milliseconds());
         }
         engine.handle(
                         new RaftRequest.Inbound(
@@ -318,32 +318,32 @@ final class PeerChannel implements NetworkChannel {
                                 frame.version(),
                                 message,
                                 time.milliseconds()))
-                .thenAccept(answer -> answer(node, frame, answer.data()));
+                .thenAccept(response -> respond(node, frame, response.data()));
     }
 
-    private void answer(int node, Frame request, ApiMessage message) {
+    private void respond(int node, RaftFrame request, ApiMessage message) {
         ByteBuffer frame =
-                Frame.encode(
+                RaftFrame.encode(
                         group.id,
-                        Frame.ANSWER,
+                        RaftFrame.RESPONSE,
                         request.version(),
                         request.correlationId(),
                         request.incarnation(),
                         message);
-        outbox.answer(node, frame, need(message));
+        outbox.sendResponse(node, frame, syncPosition(message));
     }
 
-    private long need(ApiMessage message) {
-        if (message instanceof FetchResponseData fetched && carriesOurLog(fetched)) {
+    private long syncPosition(ApiMessage message) {
+        if (message instanceof FetchResponseData fetched && isSuccessfulFetch(fetched)) {
             long highWatermark = fetched.responses().get(0).partitions().get(0).highWatermark();
-            return rules.fetchAnswer(
-                    group.log.positionBehind(highWatermark - 1), store.writtenAt());
+            return rules.fetchResponseSyncPosition(
+                    group.log.positionAfter(highWatermark - 1), store.writtenAt());
         }
-        return rules.answer(ApiKeys.forId(message.apiKey()), outbox.journalEnd());
+        return rules.responseSyncPosition(ApiKeys.forId(message.apiKey()), outbox.journalEnd());
     }
 
     /// True for what a leader tells a follower whose log fits: batches, or that there is nothing new.
-    private static boolean carriesOurLog(FetchResponseData fetched) {
+    private static boolean isSuccessfulFetch(FetchResponseData fetched) {
         if (fetched.errorCode() != Errors.NONE.code() || fetched.responses().isEmpty()) {
             return false;
         }
@@ -354,16 +354,16 @@ final class PeerChannel implements NetworkChannel {
     }
 
     /// The engine does not answer this itself, and refuses a new voter whose answer lacks its protocol range.
-    private static ApiVersionsResponseData versions() {
+    private static ApiVersionsResponseData apiVersions() {
         SupportedVersionRange range = EngineAccess.KRAFT_VERSIONS;
-        ApiVersionsResponseData answer = new ApiVersionsResponseData();
-        answer.supportedFeatures()
+        ApiVersionsResponseData response = new ApiVersionsResponseData();
+        response.supportedFeatures()
                 .add(
                         new ApiVersionsResponseData.SupportedFeatureKey()
                                 .setName(org.apache.kafka.server.common.KRaftVersion.FEATURE_NAME)
                                 .setMinVersion(range.min())
                                 .setMaxVersion(range.max()));
-        return answer;
+        return response;
     }
 
     @Override
@@ -374,9 +374,9 @@ final class PeerChannel implements NetworkChannel {
     @Override
     public void close() {}
 
-    private record Later(
-            long at, CompletableFuture<RaftResponse.Inbound> future, RaftResponse.Inbound answer) {}
+    private record DelayedResponse(
+            long at, CompletableFuture<RaftResponse.Inbound> future, RaftResponse.Inbound response) {}
 
-    private record Asked(
+    private record InFlightRequest(
             RaftRequest.Outbound request, CompletableFuture<RaftResponse.Inbound> future) {}
 }

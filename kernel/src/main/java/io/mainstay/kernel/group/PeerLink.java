@@ -14,29 +14,29 @@ public interface PeerLink {
     PeerLink NONE =
             new PeerLink() {
                 @Override
-                public boolean ask(int node, ByteBuffer frame) {
+                public boolean sendRequest(int node, ByteBuffer frame) {
                     return false;
                 }
 
                 @Override
-                public void answer(int node, ByteBuffer frame) {}
+                public void sendResponse(int node, ByteBuffer frame) {}
 
                 @Override
-                public @Nullable MessageVersions readBy(int node) {
+                public @Nullable MessageVersions versionsOf(int node) {
                     return null;
                 }
 
                 @Override
-                public void begin(int node, String cluster, Receiver receiver) {}
+                public void start(int node, String cluster, Receiver receiver) {}
             };
 
     /// Hands over a question for `node`; never blocks. Driver thread only. The buffer is the link's from here on.
     ///
     /// @return false if it is known that the node cannot be reached now: the frame was dropped
-    boolean ask(int node, ByteBuffer frame);
+    boolean sendRequest(int node, ByteBuffer frame);
 
     /// Hands over the answer to a question of `node`, as [#ask] does. It is dropped if `node` cannot get it any more: `node` knows that by itself.
-    void answer(int node, ByteBuffer frame);
+    void sendResponse(int node, ByteBuffer frame);
 
     /// Ids of the nodes that this one may have a link to, in their order. Any thread.
     default List<Integer> peers() {
@@ -49,7 +49,7 @@ public interface PeerLink {
     }
 
     /// Where the driver is to run; null: on a thread of its own.
-    default @Nullable Carrier carrier() {
+    default @Nullable IoPoller ioPoller() {
         return null;
     }
 
@@ -59,23 +59,23 @@ public interface PeerLink {
     }
 
     /// Which versions of messages `node` reads; null while it cannot be reached. Driver thread only.
-    @Nullable MessageVersions readBy(int node);
+    @Nullable MessageVersions versionsOf(int node);
 
     /// Says who this node is, and who gets the frames that come in. Called once, before anything is sent.
     ///
     /// @param node its id
     /// @param cluster the id of its cluster
-    void begin(int node, String cluster, Receiver receiver);
+    void start(int node, String cluster, Receiver receiver);
 
     /// Any thread calls these; they return at once.
     interface Receiver {
         /// A frame came from `node`. The receiver keeps the buffer.
-        void received(int node, ByteBuffer frame);
+        void onFrame(int node, ByteBuffer frame);
 
         /// The connection ended on which `node` was asked: what was asked before is not answered any more.
-        void ended(int node);
+        void onDisconnected(int node);
 
         /// Nobody listens at `node` any more, as far as can be seen from here.
-        default void refused(int node) {}
+        default void onConnectionRefused(int node) {}
     }
 }

@@ -13,7 +13,7 @@ final class PendingProposals {
 
     /// @param term the term in which it was appended: another term's entry at its offset means that it is lost
     /// @param answered its proposer was told that it is accepted
-    record Pending(Proposal proposal, int term, boolean answered) {}
+    record Pending(Proposal proposal, int term, boolean acknowledged) {}
 
     PendingProposals(LocalGroup group) {
         this.group = group;
@@ -24,7 +24,7 @@ final class PendingProposals {
     }
 
     /// Who takes one has to [end][#end] it.
-    @Nullable Pending take(long offset) {
+    @Nullable Pending remove(long offset) {
         return byOffset.remove(offset);
     }
 
@@ -34,15 +34,15 @@ final class PendingProposals {
     }
 
     /// Whether all entries of the batch may be applied before they are synced. What an earlier term or an earlier process left may not.
-    boolean isOfMemory(BatchRef batch) {
-        if (batch.lastOffset >= group.memoryEnd) {
+    boolean isMemoryOnly(BatchRef batch) {
+        if (batch.lastOffset >= group.memoryOnlyEnd) {
             return false;
         }
         for (long offset = batch.baseOffset; offset <= batch.lastOffset; offset++) {
             Pending waiting = byOffset.get(offset);
             if (waiting == null
                     || waiting.term != batch.epoch
-                    || waiting.proposal.durability().appliedWhenSynced()) {
+                    || waiting.proposal.durability().requiresSyncBeforeApply()) {
                 return false;
             }
         }
@@ -51,32 +51,32 @@ final class PendingProposals {
 
     /// Answers what is durable to the level that it asked for. Its bytes count as under way until it is applied: who asks for little is
     /// slowed down all the same.
-    void accept(long offset) {
+    void acknowledgeEarly(long offset) {
         Pending waiting = byOffset.get(offset);
         if (waiting != null
-                && !waiting.answered
+                && !waiting.acknowledged
                 && byOffset.replace(
                         offset, waiting, new Pending(waiting.proposal, waiting.term, true))) {
-            Outcome accepted = new Outcome.Accepted(offset);
-            group.guarded("a completion", () -> waiting.proposal.completion().completed(accepted));
+            ProposalOutcome accepted = new ProposalOutcome.Accepted(offset);
+            group.runCallback("a completion", () -> waiting.proposal.completion().onComplete(accepted));
         }
     }
 
     /// The last word on one that was taken. Who was answered early hears nothing more; only its bytes are not under way any more.
-    void end(Pending pending, Outcome outcome) {
-        if (pending.answered) {
-            group.bytesUnderWay.addAndGet(-pending.proposal.bytes());
+    void complete(Pending pending, ProposalOutcome outcome) {
+        if (pending.acknowledged) {
+            group.pendingBytes.addAndGet(-pending.proposal.bytes());
         } else {
-            group.answered(pending.proposal, outcome);
+            group.complete(pending.proposal, outcome);
         }
     }
 
     /// Whatever was appended may still be committed, by a later leader too: nobody here will know.
-    void endAll(String why) {
+    void failAll(String reason) {
         for (Long offset : List.copyOf(byOffset.keySet())) {
-            Pending lost = take(offset);
+            Pending lost = remove(offset);
             if (lost != null) {
-                end(lost, new Outcome.Unknown(why));
+                complete(lost, new ProposalOutcome.Unknown(reason));
             }
         }
     }

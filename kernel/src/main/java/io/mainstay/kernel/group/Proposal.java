@@ -16,10 +16,10 @@ public final class Proposal {
     public static final int MAX_BYTES = 1 << 20;
 
     /// Bytes of a buffer that holds any proposal.
-    public static final int ROOM_BYTES = Entry.HEADER_BYTES + MAX_BYTES;
+    public static final int MAX_BUFFER_BYTES = LogEntryCodec.HEADER_BYTES + MAX_BYTES;
 
     /// Bytes in front of all commands.
-    public static final int ENTRY_HEADER_BYTES = Entry.HEADER_BYTES;
+    public static final int ENTRY_HEADER_BYTES = LogEntryCodec.HEADER_BYTES;
 
     /// Bytes in front of each command: length (4), machine (1), version (1).
     public static final int COMMAND_HEADER_BYTES = 6;
@@ -41,7 +41,7 @@ public final class Proposal {
     private long number;
 
     /// The only term in which it may be appended, or -1.
-    private int onlyIn = -1;
+    private int requiredTerm = -1;
 
     /// Of a large command, whose head is the only command here.
     private @Nullable LargePayload payload;
@@ -56,19 +56,19 @@ public final class Proposal {
         this.completion = completion;
         this.commands =
                 ByteBuffer.allocate(
-                                Entry.HEADER_BYTES
+                                LogEntryCodec.HEADER_BYTES
                                         + Math.min(MAX_BYTES, Math.max(64, expectedBytes)))
-                        .position(Entry.HEADER_BYTES);
+                        .position(LogEntryCodec.HEADER_BYTES);
     }
 
     /// A proposal that is written into a buffer which belongs to the caller again when the proposal is applied, or with [#moveTo].
     ///
     /// @param room of [#ROOM_BYTES] at most; whatever is in it is overwritten
-    public Proposal(Durability durability, Completion completion, ByteBuffer room) {
-        Check.that(room.capacity() <= ROOM_BYTES, "a buffer of %d bytes", room.capacity());
+    public Proposal(Durability durability, Completion completion, ByteBuffer buffer) {
+        Check.that(buffer.capacity() <= MAX_BUFFER_BYTES, "a buffer of %d bytes", buffer.capacity());
         this.durability = durability;
         this.completion = completion;
-        this.commands = room.clear().position(Entry.HEADER_BYTES);
+        this.commands = buffer.clear().position(LogEntryCodec.HEADER_BYTES);
     }
 
     /// One large command, which is applied as a whole or not at all.
@@ -97,17 +97,17 @@ public final class Proposal {
     }
 
     /// True if a command of `bytes` goes into the present buffer.
-    public boolean hasRoom(int bytes) {
+    public boolean hasCapacity(int bytes) {
         return commands.remaining() >= COMMAND_HEADER_BYTES + bytes;
     }
 
     /// Goes on in a larger buffer; the one before belongs to the caller again.
-    public void moveTo(ByteBuffer room) {
-        commands = room.clear().put(commands.flip());
+    public void moveTo(ByteBuffer buffer) {
+        commands = buffer.clear().put(commands.flip());
     }
 
     /// Its memory, for another proposal once this one is applied.
-    ByteBuffer room() {
+    ByteBuffer buffer() {
         return commands.duplicate();
     }
 
@@ -133,7 +133,7 @@ public final class Proposal {
     }
 
     /// Adds a command of `bytes` and returns where its owner has to write it before anything else is called here: spares a copy.
-    public ByteBuffer begin(MachineId machine, int version, int bytes) {
+    public ByteBuffer addInPlace(MachineId machine, int version, int bytes) {
         Check.that(fits(bytes), "a proposal of %d bytes has no room for %d more", bytes(), bytes);
         Check.that(version >= 0 && version <= 255, "version %d", version);
         level = Math.max(level, Math.max(version, machine.since()));
@@ -147,14 +147,14 @@ public final class Proposal {
 
     /// Bytes of the commands so far, with their headers.
     public int bytes() {
-        return commands.position() - Entry.HEADER_BYTES;
+        return commands.position() - LogEntryCodec.HEADER_BYTES;
     }
 
     private void reserve(int bytes) {
         if (commands.remaining() < bytes) {
             int capacity = Math.max(commands.capacity() * 2, commands.position() + bytes);
             ByteBuffer larger =
-                    ByteBuffer.allocate(Math.min(capacity, Entry.HEADER_BYTES + MAX_BYTES));
+                    ByteBuffer.allocate(Math.min(capacity, LogEntryCodec.HEADER_BYTES + MAX_BYTES));
             commands = larger.put(commands.flip());
         }
     }
@@ -173,8 +173,8 @@ public final class Proposal {
     }
 
     /// Asks for another level than at first.
-    public void durability(Durability wanted) {
-        durability = wanted;
+    public void durability(Durability newDurability) {
+        durability = newDurability;
     }
 
     public Completion completion() {
@@ -182,62 +182,62 @@ public final class Proposal {
     }
 
     /// The same commands, to be appended in one term only and found again in the log by whoever submitted them.
-    Proposal forwarded(int from, long itsNumber, int term, Completion told) {
-        Proposal same = new Proposal(durability, told, 0);
-        same.commands = commands;
-        same.count = count;
-        same.level = level;
-        same.origin = from;
-        same.number = itsNumber;
-        same.onlyIn = term;
-        same.payload = payload;
-        return same;
+    Proposal forwarded(int from, long proposalNumber, int term, Completion callback) {
+        Proposal copy = new Proposal(durability, callback, 0);
+        copy.commands = commands;
+        copy.count = count;
+        copy.level = level;
+        copy.origin = from;
+        copy.number = proposalNumber;
+        copy.requiredTerm = term;
+        copy.payload = payload;
+        return copy;
     }
 
     /// What another member submitted.
     static Proposal forwarded(
             int from,
-            Frame.Submitted sent,
+            RaftFrame.ForwardedProposal sent,
             @Nullable LargePayload payload,
             int term,
-            Completion told) {
-        Proposal made = new Proposal(Durability.QUORUM_FSYNC, told, 0);
+            Completion callback) {
+        Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, callback, 0);
         int bytes = sent.commands().remaining();
-        made.commands =
-                ByteBuffer.allocate(Entry.HEADER_BYTES + bytes)
-                        .position(Entry.HEADER_BYTES)
+        proposal.commands =
+                ByteBuffer.allocate(LogEntryCodec.HEADER_BYTES + bytes)
+                        .position(LogEntryCodec.HEADER_BYTES)
                         .put(sent.commands());
-        made.count = sent.count();
-        made.level = sent.level();
-        made.origin = from;
-        made.number = sent.number();
-        made.onlyIn = term;
-        made.payload = payload;
-        return made;
+        proposal.count = sent.count();
+        proposal.level = sent.level();
+        proposal.origin = from;
+        proposal.number = sent.number();
+        proposal.requiredTerm = term;
+        proposal.payload = payload;
+        return proposal;
     }
 
     /// The commands as they stand in an entry behind its header.
     public ByteBuffer commands() {
-        return commands.slice(Entry.HEADER_BYTES, bytes());
+        return commands.slice(LogEntryCodec.HEADER_BYTES, bytes());
     }
 
     /// Binds a [proposed][RaftGroup#propose] entry to one term: it is rejected in any other. For
     /// commands that a leader derives from its memory, which a later term makes stale.
     public void onlyInTerm(int term) {
-        onlyIn = term;
+        requiredTerm = term;
     }
 
     /// Whether it may be appended in that term.
-    boolean mayStandIn(int term) {
-        return onlyIn < 0 || onlyIn == term;
+    boolean isAllowedInTerm(int term) {
+        return requiredTerm < 0 || requiredTerm == term;
     }
 
     /// The entry, whose header is written into the room in front of the commands: they are not copied.
-    ByteBuffer entry(long timeMs) {
+    ByteBuffer toEntry(long timeMs) {
         if (payload == null) {
-            Entry.header(commands, timeMs, count, origin, number);
+            LogEntryCodec.writeHeader(commands, timeMs, count, origin, number);
         } else {
-            Entry.lastHeader(commands, timeMs, payload, origin, number);
+            LogEntryCodec.writeLastHeader(commands, timeMs, payload, origin, number);
         }
         return commands.duplicate().flip();
     }
@@ -247,6 +247,6 @@ public final class Proposal {
     public interface Completion {
         /// Called on the group's apply or driver thread: hand over to your own thread, do not work here. With `APPLIED` the views
         /// already show the commands.
-        void completed(Outcome outcome);
+        void onComplete(ProposalOutcome outcome);
     }
 }

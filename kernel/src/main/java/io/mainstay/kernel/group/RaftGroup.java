@@ -42,16 +42,16 @@ public interface RaftGroup {
     /// little and quickly synced it applies it, too: completions and listeners run there. To wake other threads for a single change costs more than the change.
     ///
     /// @param endOfTurn runs a task on the calling thread, after its present turn
-    default void proposeInTurns(Executor endOfTurn) {}
+    default void enableInlineCommit(Executor afterIteration) {}
 
     /// The group commit of this node, for those who gather commands before they propose them.
-    default GroupCommit commit() {
-        return GroupCommit.AT_ONCE;
+    default GroupCommit groupCommit() {
+        return GroupCommit.IMMEDIATE;
     }
 
     /// A linearizable read without a log entry, at any member: calls `ready` on the apply thread when this member's views show everything
     /// that was acknowledged before this call, on whichever node, or `failed` if that cannot be known (no leader for two seconds).
-    void awaitReadable(Runnable ready, java.util.function.Consumer<Outcome> failed);
+    void awaitReadable(Runnable ready, java.util.function.Consumer<ProposalOutcome> failed);
 
     /// Runs a task on the apply thread, after what was applied before and in the order of calls: for what belongs to the state but not into the log. If the
     /// group is fenced or the node stops, `dropped` runs instead, on any thread.
@@ -59,7 +59,7 @@ public interface RaftGroup {
 
     /// The memory that large commands of this node share.
     default LargeCommands largeCommands() {
-        return LargeCommands.standard();
+        return LargeCommands.withDefaults();
     }
 
     /// Whether the cluster's format level allows [large commands][LargeCommands]. It does not
@@ -69,11 +69,11 @@ public interface RaftGroup {
     }
 
     /// The bytes of commands that were applied.
-    Bodies bodies();
+    PayloadStore payloads();
 
     /// Whether this member leads the group or has heard from its leader of late. [#status] names the last leader for as long as there is no other. One volatile read, a moment old.
-    default boolean hearsLeader() {
-        return status().role().isServed();
+    default boolean hasLiveLeader() {
+        return status().role().hasLeader();
     }
 
     /// Whether other nodes vote in the group: an entry costs questions, answers and syncs there, too. One volatile read, a moment old.
@@ -99,7 +99,7 @@ public interface RaftGroup {
     long timeMs();
 
     /// Whether the group is fenced and does not come back by itself: a restart of the node, another version or a backup is needed.
-    boolean staysFenced();
+    boolean isPermanentlyFenced();
 
     /// Told of leadership changes on the apply thread, after all entries of earlier terms are applied; told at once of the
     /// present state when added.
@@ -107,10 +107,10 @@ public interface RaftGroup {
 
     interface LeadershipListener {
         /// This member leads from now on and has applied everything of earlier terms.
-        void gained(int term);
+        void onLeadershipGained(int term);
 
         /// This member leads no more (or the group is fenced).
-        void lost(int term);
+        void onLeadershipLost(int term);
     }
 
     /// A moment of a group; may be old when read.
@@ -144,7 +144,7 @@ public interface RaftGroup {
         STARTING;
 
         /// Whether the group has a leader that this member knows.
-        public boolean isServed() {
+        public boolean hasLeader() {
             return this == LEADER || this == FOLLOWER || this == OBSERVER;
         }
     }

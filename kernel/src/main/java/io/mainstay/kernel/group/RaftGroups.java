@@ -39,29 +39,29 @@ public final class RaftGroups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroups.class);
 
     /// How often somebody who waits for the start looks whether it can succeed.
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /// A member that did not ask for the log for so long is away, or takes a snapshot.
-    private static final long FOLLOWS_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long FOLLOWER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /// See [#delayCommits].
-    public static final Duration USUAL_COMMIT_DELAY = Duration.ofMillis(1);
+    public static final Duration DEFAULT_COMMIT_DELAY = Duration.ofMillis(1);
 
     private final Platform platform;
     private final Journal journal;
-    final Turns turns;
+    final RaftScheduler scheduler;
     private final GroupWiring wiring;
 
     /// Groups with a member here, in the order of their ids.
-    private final List<HostedGroup> hosted = new CopyOnWriteArrayList<>();
+    private final List<GroupRunner> hosted = new CopyOnWriteArrayList<>();
 
-    private final Map<Integer, HostedGroup> byId = new ConcurrentHashMap<>();
+    private final Map<Integer, GroupRunner> byId = new ConcurrentHashMap<>();
 
     /// Goes down with each hosted group that is served for the first time.
-    private volatile CountDownLatch unserved = new CountDownLatch(0);
+    private volatile CountDownLatch notReady = new CountDownLatch(0);
 
     private NodeIdentity identity;
-    private List<Integer> left = List.of();
+    private List<Integer> removedGroupIds = List.of();
     private boolean started;
 
     private RaftGroups(
@@ -74,34 +74,34 @@ public final class RaftGroups implements AutoCloseable {
         this.platform = platform;
         this.journal = journal;
         this.wiring = wiring;
-        this.turns =
-                new Turns(config, platform, journal, wiring, hosted, () -> unserved.countDown());
+        this.scheduler =
+                new RaftScheduler(config, platform, journal, wiring, hosted, () -> notReady.countDown());
     }
 
     /// How many groups hold queues in a data directory: as many as it was made with, `configured` in a new one. Nothing is changed.
     ///
     /// @throws IOException if another number than the usual one is configured for a directory that has its own, or that cannot be read
-    public static int queueGroups(Disk disk, int configured) throws IOException {
-        return NodeIdentity.queueGroups(disk, configured);
+    public static int dataGroups(Disk disk, int configured) throws IOException {
+        return NodeIdentity.dataGroups(disk, configured);
     }
 
     /// Whether the data directory founded a cluster of its own, and is none that joined another one.
     ///
     /// @return null if nothing has begun there yet
-    public static @Nullable Boolean founded(Platform platform) throws IOException {
+    public static @Nullable Boolean hasBootstrapped(Platform platform) throws IOException {
         return NodeIdentity.exists(platform.disk())
                 ? !NodeIdentity.read(platform.disk()).joined()
                 : null;
     }
 
     /// How many groups with queues have a member in a data directory that is there.
-    public static int queueGroups(Disk disk) throws IOException {
-        return NodeIdentity.read(disk).queueGroups();
+    public static int dataGroups(Disk disk) throws IOException {
+        return NodeIdentity.read(disk).dataGroups();
     }
 
     /// For a data directory that is to join a cluster, see [RaftGroupsConfig.Joined].
     public static String newDirectoryId(Platform platform) {
-        return NodeIdentity.uuid(platform).toString();
+        return NodeIdentity.randomUuid(platform).toString();
     }
 
     /// Replays the journal, restores the machines from their snapshots and makes the engines; nothing runs yet.
@@ -115,10 +115,10 @@ public final class RaftGroups implements AutoCloseable {
             Platform platform,
             Journal journal,
             Function<GroupInfo, List<StateMachine<?, ?>>> machines,
-            MovedState moved,
+            StateMigration migration,
             PeerLink link)
             throws IOException {
-        return open(config, platform, journal, machines, moved, new GroupWiring(link));
+        return open(config, platform, journal, machines, migration, new GroupWiring(link));
     }
 
     /// Opens a directory of the present format, or makes one.
@@ -128,7 +128,7 @@ public final class RaftGroups implements AutoCloseable {
             Journal journal,
             Function<GroupInfo, List<StateMachine<?, ?>>> machines)
             throws IOException {
-        return open(config, platform, journal, machines, MovedState.NONE, PeerLink.NONE);
+        return open(config, platform, journal, machines, StateMigration.NONE, PeerLink.NONE);
     }
 
     static RaftGroups open(
@@ -138,7 +138,7 @@ public final class RaftGroups implements AutoCloseable {
             Function<GroupInfo, List<StateMachine<?, ?>>> machines,
             GroupWiring wiring)
             throws IOException {
-        return open(config, platform, journal, machines, MovedState.NONE, wiring);
+        return open(config, platform, journal, machines, StateMigration.NONE, wiring);
     }
 
     private static RaftGroups open(
@@ -146,166 +146,166 @@ public final class RaftGroups implements AutoCloseable {
             Platform platform,
             Journal journal,
             Function<GroupInfo, List<StateMachine<?, ?>>> machines,
-            MovedState moved,
+            StateMigration migration,
             GroupWiring wiring)
             throws IOException {
         NodeIdentity identity = NodeIdentity.load(platform, config);
         RaftGroups node = new RaftGroups(config, platform, journal, wiring, identity);
-        node.build(config, machines, moved);
+        node.build(config, machines, migration);
         return node;
     }
 
     private void build(
             RaftGroupsConfig config,
             Function<GroupInfo, List<StateMachine<?, ?>>> machines,
-            MovedState moved)
+            StateMigration migration)
             throws IOException {
         DirectoryUpgrade upgrade = null;
-        if (DirectoryUpgrade.isDue(identity)) {
+        if (DirectoryUpgrade.isRequired(identity)) {
             identity = identity.upgraded(config.serviceGroups());
             upgrade = new DirectoryUpgrade(platform.disk(), journal, identity);
-            upgrade.clear(identity.groups(config.scratch()));
+            upgrade.deleteLeftovers(identity.groups(config.nodeLocalGroups()));
         }
-        GroupAssembly assembly =
-                new GroupAssembly(
+        GroupFactory factory =
+                new GroupFactory(
                         config,
                         platform,
                         journal,
                         wiring,
                         identity,
-                        wiring.founders(identity),
-                        wiring.bodyCache(),
-                        turns.outbox(),
-                        turns.commits,
-                        turns.driver,
-                        turns.apply,
+                        wiring.initialVoters(identity),
+                        wiring.newPayloadCache(),
+                        scheduler.outbox(),
+                        scheduler.commitLinger,
+                        scheduler.driverSignal,
+                        scheduler.applySignal,
                         new AtomicBoolean());
-        Map<Integer, GroupParts> parts = new TreeMap<>();
-        Map<Integer, Journal.Replay> replays = new HashMap<>();
-        for (GroupInfo group : identity.groups(config.scratch())) {
-            if (identity.queuesAnew() && group.kind() == GroupKind.QUEUES) {
-                Snapshots.deleteAll(platform.disk(), group.id());
+        Map<Integer, GroupStorage> storage = new TreeMap<>();
+        Map<Integer, Journal.ReplayHandler> replays = new HashMap<>();
+        for (GroupInfo group : identity.groups(config.nodeLocalGroups())) {
+            if (identity.dataResetPending() && group.kind() == GroupKind.QUEUES) {
+                SnapshotStore.deleteAll(platform.disk(), group.id());
             }
-            GroupParts made = assembly.parts(group.id());
-            parts.put(group.id(), made);
-            replays.put(group.id(), made.replay());
+            GroupStorage created = factory.newStorage(group.id());
+            storage.put(group.id(), created);
+            replays.put(group.id(), created.replay());
         }
-        ReplayOfAll replay = new ReplayOfAll(replays);
+        ReplayDispatcher replay = new ReplayDispatcher(replays);
         journal.replay(replay);
-        if (identity.queuesAnew()) {
-            forgetQueues(parts);
+        if (identity.dataResetPending()) {
+            resetDataGroups(storage);
         }
         if (upgrade != null) {
-            upgrade.run(parts, assembly.founders(), moved);
+            upgrade.run(storage, factory.initialVoters(), migration);
         }
         // Those of a kind that only a later release knows are kept for it.
-        left = replay.strangers().stream().filter(GroupKind::isKnown).toList();
-        for (int stranger : left) {
-            Snapshots.deleteAll(platform.disk(), stranger);
-            journal.release(stranger, journal.end());
+        removedGroupIds = replay.unhostedGroups().stream().filter(GroupKind::isKnown).toList();
+        for (int removedId : removedGroupIds) {
+            SnapshotStore.deleteAll(platform.disk(), removedId);
+            journal.release(removedId, journal.end());
         }
-        unserved = new CountDownLatch(parts.size());
-        Semaphore oneRebuild = new Semaphore(1);
-        for (GroupParts part : parts.values()) {
-            Machines its = new Machines(machines.apply(GroupInfo.of(part.id())));
-            HostedGroup made = make(assembly, part, its, oneRebuild);
-            byId.put(part.id(), made);
-            hosted.add(made);
+        notReady = new CountDownLatch(storage.size());
+        Semaphore rebuildPermit = new Semaphore(1);
+        for (GroupStorage groupStorage : storage.values()) {
+            StateMachineSet groupMachines = new StateMachineSet(machines.apply(GroupInfo.of(groupStorage.id())));
+            GroupRunner created = createRunner(factory, groupStorage, groupMachines, rebuildPermit);
+            byId.put(groupStorage.id(), created);
+            hosted.add(created);
         }
-        wiring.link().bulk().serve(new Supplies(byId::get, platform.threads()));
-        wiring.link().begin(identity.nodeId(), identity.clusterId(), new FromPeers());
+        wiring.link().bulk().setHandler(new SnapshotServer(byId::get, platform.threads()));
+        wiring.link().start(identity.nodeId(), identity.clusterId(), new PeerReceiver());
     }
 
     /// What the journal has of groups with queues is from a time before others took them over. Durable on return.
-    private void forgetQueues(Map<Integer, GroupParts> parts) throws IOException {
-        parts.forEach(
-                (id, part) -> {
+    private void resetDataGroups(Map<Integer, GroupStorage> storage) throws IOException {
+        storage.forEach(
+                (id, groupStorage) -> {
                     if (GroupKind.of(id) == GroupKind.QUEUES) {
-                        part.forget();
+                        groupStorage.reset();
                     }
                 });
         journal.flush();
         journal.sync();
-        identity = identity.begun();
+        identity = identity.afterDataReset();
         identity.write(platform.disk());
     }
 
-    private HostedGroup make(
-            GroupAssembly assembly, GroupParts parts, Machines machines, Semaphore oneRebuild)
+    private GroupRunner createRunner(
+            GroupFactory factory, GroupStorage storage, StateMachineSet machines, Semaphore rebuildPermit)
             throws IOException {
-        int id = parts.id();
-        LocalGroup group = assembly.group(parts);
-        if (parts.wasLetGo()) {
+        int id = storage.id();
+        LocalGroup group = factory.newGroup(storage);
+        if (storage.wasDeletedByEarlierRelease()) {
             LOG.warn(
                     "raft group {} begins anew: an earlier release, which does not know it, was started on this data directory",
                     group.name);
-            parts.forget();
+            storage.reset();
         }
-        if (identity.founds(id)) {
-            parts.beginIfNew(assembly.founders());
+        if (identity.bootstraps(id)) {
+            storage.bootstrapIfNew(factory.initialVoters());
         }
-        if (parts.log().truncateToLatestSnapshot()) {
-            parts.bodies().forgetReplayed();
+        if (storage.log().truncateToLatestSnapshot()) {
+            storage.payloads().discardReplayed();
         }
-        parts.log().started();
-        GroupApply.SnapshotTaken taken =
-                (snapshot, timeMs) -> onDriver(() -> engine(id).snapshotTaken(snapshot, timeMs));
-        GroupApply applier = assembly.applier(group, parts, machines, taken);
+        storage.log().onReplayFinished();
+        GroupApplier.SnapshotListener snapshotListener =
+                (snapshot, timeMs) -> runOnDriver(() -> engine(id).onSnapshotWritten(snapshot, timeMs));
+        GroupApplier applier = factory.newApplier(group, storage, machines, snapshotListener);
         // Without its manifest a group has no voters and no engine: that ends the start.
-        parts.snapshots().latestFor(parts.log().startOffset());
-        Throwable unreadable = BrokenState.restore(applier);
-        GroupEngine first = assembly.engine(group, parts);
+        storage.snapshots().latestFor(storage.log().startOffset());
+        Throwable unreadable = SnapshotLoadPolicy.restore(applier);
+        GroupEngine first = factory.newEngine(group, storage);
         if (unreadable != null) {
-            BrokenState.fence(group, unreadable);
+            SnapshotLoadPolicy.fence(group, unreadable);
         }
-        if (wiring.alone()) {
+        if (wiring.isStandalone()) {
             // A lone voter leads at once, and holds a buffer of 8 MiB until it has written that:
             // one after the other they share it.
-            first.turn();
+            first.tick();
         }
-        return new HostedGroup(
+        return new GroupRunner(
                 group,
                 first,
                 applier,
                 installer ->
-                        new GroupRebuild(
+                        new GroupRebuilder(
                                 group,
-                                assembly,
+                                factory,
                                 machines,
                                 applier,
-                                taken,
-                                oneRebuild,
-                                (engine, fresh) -> {
-                                    installer.install(engine, fresh);
-                                    turns.apply.wake();
+                                snapshotListener,
+                                rebuildPermit,
+                                (engine, newApplier) -> {
+                                    installer.install(engine, newApplier);
+                                    scheduler.applySignal.wake();
                                 },
-                                this::onDriver));
+                                this::runOnDriver));
     }
 
     /// Of a group with a member here.
     GroupEngine engine(int id) {
-        return member(id).engine();
+        return runner(id).engine();
     }
 
     List<GroupEngine> engines() {
-        return hosted.stream().map(HostedGroup::engine).toList();
+        return hosted.stream().map(GroupRunner::engine).toList();
     }
 
-    private HostedGroup member(int id) {
+    private GroupRunner runner(int id) {
         return Check.present(byId.get(id), "raft group %d has no member on this node", id);
     }
 
-    private final class FromPeers implements PeerLink.Receiver {
+    private final class PeerReceiver implements PeerLink.Receiver {
 
         @Override
-        public void received(int node, ByteBuffer frame) {
-            turns.forOneGroup(
+        public void onFrame(int node, ByteBuffer frame) {
+            scheduler.runForOneGroup(
                     () -> {
                         try {
-                            Frame read = Frame.decode(frame);
-                            HostedGroup member = byId.get(read.group());
-                            if (member != null) {
-                                member.engine().received(node, read);
+                            RaftFrame read = RaftFrame.decode(frame);
+                            GroupRunner runner = byId.get(read.group());
+                            if (runner != null) {
+                                runner.engine().onFrame(node, read);
                             }
                         } catch (RuntimeException e) {
                             LOG.warn(
@@ -317,80 +317,80 @@ public final class RaftGroups implements AutoCloseable {
         }
 
         @Override
-        public void ended(int node) {
-            onDriver(() -> hosted.forEach(member -> member.engine().ended(node)));
+        public void onDisconnected(int node) {
+            runOnDriver(() -> hosted.forEach(runner -> runner.engine().onDisconnected(node)));
         }
 
         @Override
-        public void refused(int node) {
-            onDriver(() -> hosted.forEach(member -> member.engine().refused(node)));
+        public void onConnectionRefused(int node) {
+            runOnDriver(() -> hosted.forEach(runner -> runner.engine().onConnectionRefused(node)));
         }
     }
 
-    void onDriver(Runnable task) {
-        turns.onDriver(task);
+    void runOnDriver(Runnable task) {
+        scheduler.runOnDriver(task);
     }
 
     /// Says how long a command may wait for others while many clients write, so that they share a sync.
     ///
     /// @param most zero: none waits
-    public void delayCommits(Duration most) {
-        turns.commits.delay(most);
+    public void setCommitDelay(Duration timeout) {
+        scheduler.commitLinger.setMaxDelay(timeout);
     }
 
     /// Starts the threads.
     public void start() {
         Check.that(!started, "groups are started once");
         started = true;
-        turns.start();
+        scheduler.start();
     }
 
     /// Bytes of bodies that this process wrote again to free old segments of the journal.
     public long relocatedBytes() {
-        return turns.relocator().moved();
+        return scheduler.relocator().relocated();
     }
 
     /// Keeps every file that a start at this moment would need, until the answer is closed; meanwhile the journal grows. A snapshot that was under way may still come
     /// and take the place of the one before it. Any thread but the kernel's own.
     ///
     /// @throws IOException if somebody keeps them already
-    public Closeable keepFiles() throws IOException {
-        return turns.files().keep();
+    public Closeable pinFiles() throws IOException {
+        return scheduler.filePin().pin();
     }
 
     /// Whether other nodes vote in groups that have a member here: what was answered may not have come here yet, see [#awaitCurrent].
-    public boolean isAlone() {
-        return !identity.joined() && hosted.stream().allMatch(member -> member.group().alone);
+    public boolean isStandalone() {
+        return !identity.joined() && hosted.stream().allMatch(runner -> runner.group().soleVoter);
     }
 
     /// Waits until this node has everything that any node had answered before the call.
     ///
     /// @throws IOException with a sentence for people if a group has no leader
-    public void awaitCurrent(Duration most) throws IOException, InterruptedException {
-        CountDownLatch current = new CountDownLatch(hosted.size());
-        AtomicReference<String> behind = new AtomicReference<>();
-        for (HostedGroup member : hosted) {
-            RaftGroup group = member.group();
+    public void awaitCaughtUp(Duration timeout) throws IOException, InterruptedException {
+        CountDownLatch caughtUp = new CountDownLatch(hosted.size());
+        AtomicReference<String> readFailure = new AtomicReference<>();
+        for (GroupRunner runner : hosted) {
+            RaftGroup group = runner.group();
             group.awaitReadable(
-                    current::countDown,
-                    why -> {
-                        behind.set("raft group %s: %s".formatted(group.name(), why));
-                        current.countDown();
+                    caughtUp::countDown,
+                    reason -> {
+                        readFailure.set("raft group %s: %s".formatted(group.name(), reason));
+                        caughtUp.countDown();
                     });
         }
-        boolean all = current.await(most.toNanos(), TimeUnit.NANOSECONDS);
-        if (!all || behind.get() != null) {
+        boolean all = caughtUp.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        if (!all || readFailure.get() != null) {
             throw new IOException(
                     "this node does not have everything that its cluster knows: "
-                            + (all ? behind.get() : "it is too far behind"));
+                            + (all ? readFailure.get() : "it is too far behind"));
         }
     }
 
     /// Makes the data directory of a node that was alone one of another cluster: what is in it comes from a backup, and clients must not take its offsets and revisions
     /// for later ones. See [FoundingAnew] for one that was not alone.
-    public static void foundAnew(Platform platform) throws IOException {
+    public static void assignNewClusterId(Platform platform) throws IOException {
         NodeIdentity.read(platform.disk())
-                .ofNewCluster(platform, RaftGroupsConfig.DEFAULT.queueGroups())
+                .withNewClusterId(platform, RaftGroupsConfig.DEFAULT.dataGroups())
                 .write(platform.disk());
     }
 
@@ -407,7 +407,7 @@ public final class RaftGroups implements AutoCloseable {
     /// The groups with a member on this node, in the order of their ids.
     public List<RaftGroup> hosted() {
         List<RaftGroup> groups = new ArrayList<>();
-        hosted.forEach(member -> groups.add(member.group()));
+        hosted.forEach(runner -> groups.add(runner.group()));
         return groups;
     }
 
@@ -417,8 +417,8 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     /// Ids of groups that had a member on this node and have none any more: whoever keeps files of them deletes those.
-    public List<Integer> left() {
-        return left;
+    public List<Integer> removedGroupIds() {
+        return removedGroupIds;
     }
 
     public RaftGroup meta() {
@@ -427,14 +427,14 @@ public final class RaftGroups implements AutoCloseable {
 
     /// @param id of a group with a member on this node
     public RaftGroup group(int id) {
-        return member(id).group();
+        return runner(id).group();
     }
 
     /// Lets no group write above a [FormatLevel]; without it they write up to [FormatLevel#NEWEST].
     ///
     /// @param level what all members of the cluster can read; asked with each proposal
-    public void writeUpTo(IntSupplier level) {
-        hosted.forEach(member -> member.group().writtenLevel = level);
+    public void limitFormatLevel(IntSupplier level) {
+        hosted.forEach(runner -> runner.group().maxFormatLevel = level);
     }
 
     /// Makes the timeouts of elections and heartbeats so many times as long as usual.
@@ -449,25 +449,25 @@ public final class RaftGroups implements AutoCloseable {
 
     /// Runs a short task on the driver thread, to measure how long frames wait for it.
     public void probeDriver(Runnable task) {
-        turns.forOneGroup(task);
+        scheduler.runForOneGroup(task);
     }
 
     /// Tells a group how to reject writes that free no space when disks are low.
     public void setDiskQuorum(int group, DiskQuorum disks) {
-        member(group).group().diskQuorum = disks;
+        runner(group).group().diskQuorum = disks;
     }
 
     /// Whether any group is in the state [DiskQuorum#MOST_ARE_LOW].
     public boolean isQuorumDiskLow() {
-        return hosted.stream().anyMatch(each -> each.group().diskQuorum == DiskQuorum.MOST_ARE_LOW);
+        return hosted.stream().anyMatch(each -> each.group().diskQuorum == DiskQuorum.MAJORITY_IS_LOW);
     }
 
     /// The first group that cannot go on because a later release wrote to it; `null` if all can.
-    public @Nullable String waitsForRelease() {
-        for (HostedGroup member : hosted) {
-            NewerFormatException newer = member.group().newer();
-            if (newer != null) {
-                return "raft group " + member.group().name + ": " + newer.getMessage();
+    public @Nullable String newerFormatError() {
+        for (GroupRunner runner : hosted) {
+            NewerFormatException newerFormat = runner.group().newerFormat();
+            if (newerFormat != null) {
+                return "raft group " + runner.group().name + ": " + newerFormat.getMessage();
             }
         }
         return null;
@@ -475,20 +475,20 @@ public final class RaftGroups implements AutoCloseable {
 
     /// Waits until every group with a member here is served: it has a leader, on this node or another, whose committed entries are applied here, and every
     /// listener that was added before knows it. A [broken][HostedGroup#isBroken] group is not waited for. False if that took longer, or a group [waits for a later release][#waitsForRelease].
-    public boolean awaitReady(Duration most) throws InterruptedException {
-        long end = platform.clock().nanoTime() + most.toNanos();
-        while (!unserved.await(LOOK_NANOS, TimeUnit.NANOSECONDS)) {
-            if (waitsForRelease() != null || platform.clock().nanoTime() - end >= 0) {
+    public boolean awaitReady(Duration timeout) throws InterruptedException {
+        long end = platform.clock().nanoTime() + timeout.toNanos();
+        while (!notReady.await(READY_POLL_NANOS, TimeUnit.NANOSECONDS)) {
+            if (newerFormatError() != null || platform.clock().nanoTime() - end >= 0) {
                 return false;
             }
         }
         // Listeners are told on the apply thread, in the order in which they came.
-        CountDownLatch told = new CountDownLatch(hosted.size());
-        for (HostedGroup member : hosted) {
-            Runnable dropped = member.isBroken() ? told::countDown : () -> {};
-            member.group().execute(told::countDown, dropped);
+        CountDownLatch notified = new CountDownLatch(hosted.size());
+        for (GroupRunner runner : hosted) {
+            Runnable dropped = runner.isBroken() ? notified::countDown : () -> {};
+            runner.group().execute(notified::countDown, dropped);
         }
-        return told.await(end - platform.clock().nanoTime(), TimeUnit.NANOSECONDS);
+        return notified.await(end - platform.clock().nanoTime(), TimeUnit.NANOSECONDS);
     }
 
     /// Names this data directory for as long as it lives, in voter sets too.
@@ -497,46 +497,46 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     /// Whether this data directory founded its cluster, rather than joined it.
-    public boolean founded() {
+    public boolean hasBootstrapped() {
         return !identity.joined();
     }
 
     /// Gives this data directory members of the groups that hold queues, which it has not. They are there after the next [#open], empty, and get what the others have.
     ///
     /// @param groups how many the cluster has
-    public void takeQueues(int groups) throws IOException {
+    public void addDataReplicas(int groups) throws IOException {
         Check.that(hosted(GroupKind.QUEUES).isEmpty(), "queues are here already");
-        identity.with(groups).write(platform.disk());
+        identity.withDataGroups(groups).write(platform.disk());
     }
 
     /// The reverse: the next [#open] has no members of these groups, and deletes what they had. Others must have all of it.
     ///
     /// @return false: nothing was done, since a vote of this node may still count
-    public boolean giveQueues() throws IOException {
+    public boolean removeDataReplicas() throws IOException {
         for (RaftGroup group : hosted(GroupKind.QUEUES)) {
             RaftGroup.GroupStatus now = group.status();
             if (now.leader() < 0 || now.voters().contains(nodeId())) {
                 return false;
             }
         }
-        identity.with(0).write(platform.disk());
+        identity.withDataGroups(0).write(platform.disk());
         return true;
     }
 
     /// The other nodes whose members of a group that is led here keep up with it.
     public Set<Integer> followers(int group) {
-        Set<Integer> present = new TreeSet<>();
+        Set<Integer> active = new TreeSet<>();
         long now = platform.clock().nanoTime();
-        member(group)
+        runner(group)
                 .group()
                 .fetchedAt
                 .forEach(
                         (node, at) -> {
-                            if (now - at < FOLLOWS_NANOS) {
-                                present.add(node);
+                            if (now - at < FOLLOWER_TIMEOUT_NANOS) {
+                                active.add(node);
                             }
                         });
-        return present;
+        return active;
     }
 
     /// Makes a member that observes a group a voter of it. Asked where the group is led; takes until the node has caught up, ten seconds at most.
@@ -544,54 +544,54 @@ public final class RaftGroups implements AutoCloseable {
     /// @param directory the node's [#directoryId()]
     /// @return empty if it is one now, else a word that says why not; asking again is safe
     public CompletableFuture<String> addVoter(int group, int node, String directory) {
-        return atLeader(group, engine -> engine.membership().add(node, Uuid.fromString(directory)));
+        return runOnLeader(group, engine -> engine.membership().addVoter(node, Uuid.fromString(directory)));
     }
 
     /// The reverse of [#addVoter]; the node goes on as an observer.
     public CompletableFuture<String> removeVoter(int group, int node, String directory) {
-        return atLeader(
-                group, engine -> engine.membership().remove(node, Uuid.fromString(directory)));
+        return runOnLeader(
+                group, engine -> engine.membership().removeVoter(node, Uuid.fromString(directory)));
     }
 
-    private CompletableFuture<String> atLeader(
+    private CompletableFuture<String> runOnLeader(
             int id, Function<GroupEngine, CompletableFuture<String>> task) {
-        CompletableFuture<String> answer = new CompletableFuture<>();
-        onDriver(
+        CompletableFuture<String> result = new CompletableFuture<>();
+        runOnDriver(
                 () -> {
                     GroupEngine engine = engine(id);
                     if (engine.group().leaderTerm < 0) {
-                        answer.complete("NOT_LEADER");
+                        result.complete("NOT_LEADER");
                         return;
                     }
                     task.apply(engine)
                             .whenComplete(
-                                    (word, failure) ->
-                                            answer.complete(
-                                                    failure == null ? word : failure.toString()));
+                                    (error, failure) ->
+                                            result.complete(
+                                                    failure == null ? error : failure.toString()));
                 });
-        return answer;
+        return result;
     }
 
     /// Hands the leadership of a group over, if this node has it. What is submitted meanwhile waits a moment.
     ///
     /// @param successor a voter that is to lead, or -1 for whoever has most of the log
     public void resign(int group, int successor) {
-        onDriver(() -> engine(group).membership().resign(successor));
+        runOnDriver(() -> engine(group).membership().resign(successor));
     }
 
     /// Hands over every group that others can lead, and waits until they do: a planned stop is no fault.
     ///
     /// @return false if some of them had no other leader after `most`
-    public boolean resignAll(Duration most) throws InterruptedException {
+    public boolean resignAll(Duration timeout) throws InterruptedException {
         List<LocalGroup> led = new ArrayList<>();
-        for (HostedGroup member : hosted) {
-            LocalGroup group = member.group();
-            if (group.leaderTerm >= 0 && !group.alone && !group.fenced()) {
+        for (GroupRunner runner : hosted) {
+            LocalGroup group = runner.group();
+            if (group.leaderTerm >= 0 && !group.soleVoter && !group.isFenced()) {
                 led.add(group);
                 resign(group.id, -1);
             }
         }
-        long end = platform.clock().nanoTime() + most.toNanos();
+        long end = platform.clock().nanoTime() + timeout.toNanos();
         while (led.stream().anyMatch(group -> group.leader < 0 || group.leader == group.nodeId)) {
             if (platform.clock().nanoTime() - end >= 0) {
                 return false;
@@ -603,26 +603,26 @@ public final class RaftGroups implements AutoCloseable {
 
     /// Digests of the machines of a group at one moment, in order of machine number.
     public CompletableFuture<List<Long>> digests(int id) {
-        CompletableFuture<List<Long>> answer = new CompletableFuture<>();
-        member(id)
+        CompletableFuture<List<Long>> result = new CompletableFuture<>();
+        runner(id)
                 .group()
                 .whenApplied(
                         -1,
-                        () -> answer.complete(member(id).applier().digests()),
-                        why -> answer.completeExceptionally(new IllegalStateException(why)));
-        return answer;
+                        () -> result.complete(runner(id).applier().digests()),
+                        reason -> result.completeExceptionally(new IllegalStateException(reason)));
+        return result;
     }
 
     /// Ends the threads in order; what is under way and was not answered is answered as unknown. The journal is the caller's to close.
     @Override
     public void close() {
-        hosted.forEach(member -> member.group().stopping = true);
+        hosted.forEach(runner -> runner.group().stopping = true);
         if (started) {
-            turns.stop();
+            scheduler.stop();
         }
-        turns.commits.close();
-        hosted.forEach(member -> member.rebuild().close());
-        hosted.forEach(member -> member.applier().close());
-        hosted.forEach(member -> member.group().close());
+        scheduler.commitLinger.close();
+        hosted.forEach(runner -> runner.rebuilder().close());
+        hosted.forEach(runner -> runner.applier().close());
+        hosted.forEach(runner -> runner.group().close());
     }
 }

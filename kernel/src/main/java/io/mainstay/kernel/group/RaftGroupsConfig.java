@@ -16,66 +16,66 @@ import java.time.Duration;
 /// @param joins the cluster that a new data directory becomes a member of; null: it founds its own
 public record RaftGroupsConfig(
         int nodeId,
-        int queueGroups,
+        int dataGroups,
         int serviceGroups,
-        boolean scratch,
+        boolean nodeLocalGroups,
         long snapshotLogBytes,
         Duration snapshotInterval,
-        long maxBytesUnderWay,
-        @Nullable Joined joins) {
+        long maxPendingBytes,
+        @Nullable JoinInfo joinInfo) {
 
     /// @param cluster its id
     /// @param directory the id under which the data directory is known there
     /// @param queueGroups groups of the kind [GroupKind#QUEUES] that the node gets replicas of, the first ones
-    public record Joined(String cluster, String directory, int queueGroups) {}
+    public record JoinInfo(String cluster, String directory, int dataGroups) {}
 
     /// A node that founds its own cluster.
     public RaftGroupsConfig(
             int nodeId,
-            int queueGroups,
+            int dataGroups,
             int serviceGroups,
-            boolean scratch,
+            boolean nodeLocalGroups,
             long snapshotLogBytes,
             Duration snapshotInterval,
-            long maxBytesUnderWay) {
+            long maxPendingBytes) {
         this(
                 nodeId,
-                queueGroups,
+                dataGroups,
                 serviceGroups,
-                scratch,
+                nodeLocalGroups,
                 snapshotLogBytes,
                 snapshotInterval,
-                maxBytesUnderWay,
+                maxPendingBytes,
                 null);
     }
 
     /// The same for a node that joins a cluster: its raft id, and how many groups of the kind [GroupKind#SERVICES] there are, were told it there.
-    public RaftGroupsConfig joining(Joined cluster, int raftId, int services) {
+    public RaftGroupsConfig joining(JoinInfo cluster, int raftId, int services) {
         return new RaftGroupsConfig(
                 raftId,
-                queueGroups,
+                dataGroups,
                 services,
-                scratch,
+                nodeLocalGroups,
                 snapshotLogBytes,
                 snapshotInterval,
-                maxBytesUnderWay,
+                maxPendingBytes,
                 cluster);
     }
 
     /// `meta` and groups with queues only.
     public RaftGroupsConfig(
             int nodeId,
-            int queueGroups,
+            int dataGroups,
             long snapshotLogBytes,
             Duration snapshotInterval,
-            long maxBytesUnderWay) {
-        this(nodeId, queueGroups, 0, false, snapshotLogBytes, snapshotInterval, maxBytesUnderWay);
+            long maxPendingBytes) {
+        this(nodeId, dataGroups, 0, false, snapshotLogBytes, snapshotInterval, maxPendingBytes);
     }
 
     private static final int SPAN_PER_SNAPSHOT = 4;
 
     /// What bodies may hold back of the journal, beside three times their own size, before the oldest are moved to its end.
-    long bodySpanBytes() {
+    long payloadSpanBytes() {
         return SPAN_PER_SNAPSHOT * Math.min(snapshotLogBytes, Long.MAX_VALUE >> 4);
     }
 

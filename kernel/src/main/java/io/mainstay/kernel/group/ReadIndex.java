@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.Outcome.Reason;
+import io.mainstay.kernel.group.ProposalOutcome.Reason;
 
 import org.apache.kafka.raft.KafkaRaftClient;
 import org.jspecify.annotations.Nullable;
@@ -24,16 +24,16 @@ import java.util.function.Supplier;
 final class ReadIndex {
 
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final LocalGroup group;
     private final KafkaRaftClient<ByteBuffer> client;
     private final Supplier<Set<Integer>> voters;
-    private final Outbox outbox;
+    private final RaftOutbox outbox;
     private final HoldRules rules;
     private final long incarnation;
     private final List<Read> waiting = new ArrayList<>();
-    private final ReadsElsewhere elsewhere;
+    private final FollowerReadIndex followerReads;
     private @Nullable Round round;
     private int rounds;
 
@@ -41,7 +41,7 @@ final class ReadIndex {
             LocalGroup group,
             KafkaRaftClient<ByteBuffer> client,
             Supplier<Set<Integer>> voters,
-            Outbox outbox,
+            RaftOutbox outbox,
             HoldRules rules,
             long incarnation) {
         this.group = group;
@@ -50,11 +50,11 @@ final class ReadIndex {
         this.outbox = outbox;
         this.rules = rules;
         this.incarnation = incarnation;
-        this.elsewhere = new ReadsElsewhere(group, outbox, incarnation);
+        this.followerReads = new FollowerReadIndex(group, outbox, incarnation);
     }
 
-    ReadsElsewhere elsewhere() {
-        return elsewhere;
+    FollowerReadIndex followerReads() {
+        return followerReads;
     }
 
     /// Any thread.
@@ -74,45 +74,45 @@ final class ReadIndex {
     }
 
     /// Does what is due; returns the nanoseconds until there is more. Driver thread only, as all that follows.
-    long turn() {
-        if (group.readers.isEmpty() && waiting.isEmpty() && round == null && elsewhere.isEmpty()) {
+    long tick() {
+        if (group.readRequests.isEmpty() && waiting.isEmpty() && round == null && followerReads.isEmpty()) {
             // Most groups, most of the time.
             return Long.MAX_VALUE;
         }
-        for (Read read = group.readers.poll(); read != null; read = group.readers.poll()) {
+        for (Read read = group.readRequests.poll(); read != null; read = group.readRequests.poll()) {
             waiting.add(read);
         }
-        int term = leading();
+        int term = leaderTerm();
         if (round != null && round.term != term) {
             // Whoever leads next is asked.
             waiting.addAll(round.reads);
             round = null;
         }
-        dropLate();
+        failExpired();
         if (term < 0) {
-            return elsewhere.turn(waiting);
+            return followerReads.tick(waiting);
         }
-        waiting.addAll(elsewhere.takeAll());
+        waiting.addAll(followerReads.removeAll());
         if (waiting.isEmpty() && round == null) {
             return Long.MAX_VALUE;
         }
-        begin(term);
-        settle();
-        askAgain();
-        return waiting.isEmpty() && round == null ? Long.MAX_VALUE : ASK_AGAIN_NANOS;
+        startRound(term);
+        completeIfConfirmed();
+        retryIfDue();
+        return waiting.isEmpty() && round == null ? Long.MAX_VALUE : RETRY_NANOS;
     }
 
-    private int leading() {
+    private int leaderTerm() {
         var leader = client.leaderAndEpoch();
         return leader.isLeader(group.nodeId) ? leader.epoch() : -1;
     }
 
-    private void begin(int term) {
+    private void startRound(int term) {
         OptionalLong highWatermark = client.highWatermark();
         if (round != null || waiting.isEmpty() || highWatermark.isEmpty()) {
             return;
         }
-        Round begun =
+        Round started =
                 new Round(
                         ++rounds,
                         term,
@@ -120,78 +120,78 @@ final class ReadIndex {
                         List.copyOf(waiting),
                         new HashSet<>(Set.of(group.nodeId)));
         waiting.clear();
-        round = begun;
-        ask(begun);
+        round = started;
+        requestConfirmations(started);
     }
 
-    private void ask(Round asking) {
-        asking.askedAt = group.clock.nanoTime();
+    private void requestConfirmations(Round pending) {
+        pending.requestedAt = group.clock.nanoTime();
         for (int voter : voters()) {
-            if (!asking.yes.contains(voter)) {
+            if (!pending.confirmedBy.contains(voter)) {
                 // Nothing is told that a power cut could take back, so nothing is held.
-                outbox.ask(
+                outbox.sendRequest(
                         voter,
-                        Frame.readQuestion(group.id, asking.id, incarnation, asking.term),
+                        RaftFrame.leaderCheckRequest(group.id, pending.id, incarnation, pending.term),
                         0,
                         () -> {});
             }
         }
     }
 
-    private void askAgain() {
-        if (round != null && group.clock.nanoTime() - round.askedAt >= ASK_AGAIN_NANOS) {
-            ask(round);
+    private void retryIfDue() {
+        if (round != null && group.clock.nanoTime() - round.requestedAt >= RETRY_NANOS) {
+            requestConfirmations(round);
         }
     }
 
-    private void settle() {
+    private void completeIfConfirmed() {
         Round confirmed = round;
         if (confirmed == null) {
             return;
         }
         Set<Integer> current = voters.get();
-        long yes = confirmed.yes.stream().filter(current::contains).count();
-        if (yes >= rules.confirmations(current.size())) {
+        long confirmedBy = confirmed.confirmedBy.stream().filter(current::contains).count();
+        if (confirmedBy >= rules.requiredConfirmations(current.size())) {
             round = null;
             for (Read read : confirmed.reads) {
                 group.whenApplied(
                         confirmed.index - 1,
                         read.ready,
-                        why -> read.failed.accept(new Outcome.Refused(Reason.UNAVAILABLE, why)));
+                        reason -> read.failed.accept(new ProposalOutcome.Rejected(Reason.UNAVAILABLE, reason)));
             }
-            begin(confirmed.term);
+            startRound(confirmed.term);
         }
     }
 
-    private void dropLate() {
+    private void failExpired() {
         long now = group.clock.nanoTime();
-        Outcome late =
-                new Outcome.Refused(
+        ProposalOutcome timedOut =
+                new ProposalOutcome.Rejected(
                         Reason.UNAVAILABLE,
                         "a majority of raft group " + group.name + " did not answer in time");
         Predicate<Read> drop =
                 read -> {
-                    boolean isLate = read.deadline - now <= 0;
-                    if (isLate) {
-                        group.guarded("a read", () -> read.failed.accept(late));
+                    boolean isExpired = read.deadline - now <= 0;
+                    if (isExpired) {
+                        group.runCallback("a read", () -> read.failed.accept(timedOut));
                     }
-                    return isLate;
+                    return isExpired;
                 };
         waiting.removeIf(drop);
-        elsewhere.dropLate(drop);
+        followerReads.removeExpired(drop);
         if (round != null && round.reads.stream().allMatch(read -> read.deadline - now <= 0)) {
-            failEach(round.reads, late);
+            failEach(round.reads, timedOut);
             round = null;
         }
     }
 
     /// Fails what waits: this member cannot serve it.
-    void failAll(Outcome outcome) {
-        for (Read read = group.readers.poll(); read != null; read = group.readers.poll()) {
+    void failAll(ProposalOutcome outcome) {
+        for (Read read = group.readRequests.poll(); read != null; read = group.readRequests.poll()) {
             waiting.add(read);
         }
         List<Read> all = new ArrayList<>(waiting);
-        all.addAll(elsewhere.takeAll());
+        all.addAll(followerReads.removeAll());
         if (round != null) {
             all.addAll(round.reads);
         }
@@ -200,43 +200,43 @@ final class ReadIndex {
         failEach(all, outcome);
     }
 
-    private void failEach(List<Read> reads, Outcome outcome) {
-        reads.forEach(read -> group.guarded("a read", () -> read.failed.accept(outcome)));
+    private void failEach(List<Read> reads, ProposalOutcome outcome) {
+        reads.forEach(read -> group.runCallback("a read", () -> read.failed.accept(outcome)));
     }
 
     /// Another node asks whether it leads: yes if we follow it in that very term. Who says so has given no vote for a later term that
     /// anybody has heard of.
-    void asked(int node, Frame question) {
+    void onLeaderCheckRequest(int node, RaftFrame request) {
         var leader = client.leaderAndEpoch();
-        boolean yes = leader.epoch() == question.body().getInt() && leader.isLeader(node);
-        outbox.answer(node, question.readAnswer(yes), 0);
+        boolean confirmedBy = leader.epoch() == request.body().getInt() && leader.isLeader(node);
+        outbox.sendResponse(node, request.leaderCheckResponse(confirmedBy), 0);
     }
 
-    void answered(int node, Frame answer) {
+    void onLeaderCheckResponse(int node, RaftFrame response) {
         if (round != null
-                && answer.incarnation() == incarnation
-                && answer.correlationId() == round.id
-                && answer.api() == 1) {
-            round.yes.add(node);
+                && response.incarnation() == incarnation
+                && response.correlationId() == round.id
+                && response.api() == 1) {
+            round.confirmedBy.add(node);
         }
     }
 
-    record Read(long deadline, Runnable ready, Consumer<Outcome> failed) {}
+    record Read(long deadline, Runnable ready, Consumer<ProposalOutcome> failed) {}
 
     private static final class Round {
         final int id;
         final int term;
         final long index;
         final List<Read> reads;
-        final Set<Integer> yes;
-        long askedAt;
+        final Set<Integer> confirmedBy;
+        long requestedAt;
 
-        Round(int id, int term, long index, List<Read> reads, Set<Integer> yes) {
+        Round(int id, int term, long index, List<Read> reads, Set<Integer> confirmedBy) {
             this.id = id;
             this.term = term;
             this.index = index;
             this.reads = reads;
-            this.yes = yes;
+            this.confirmedBy = confirmedBy;
         }
     }
 }

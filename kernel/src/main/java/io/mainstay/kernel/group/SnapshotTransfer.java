@@ -36,7 +36,7 @@ final class SnapshotTransfer {
     ///
     /// @param state the file with the state; there is none of the snapshot that a group begins with
     /// @param stateBytes of that file, 0 if there is none
-    record Sent(
+    record Reader(
             OffsetAndEpoch snapshotId,
             ByteBuffer manifest,
             Disk disk,
@@ -46,35 +46,35 @@ final class SnapshotTransfer {
 
         @Override
         public long sizeInBytes() {
-            return stateFrom() + stateBytes;
+            return statePosition() + stateBytes;
         }
 
-        private long stateFrom() {
+        private long statePosition() {
             return LENGTH_BYTES + (long) manifest.limit();
         }
 
         @Override
         public UnalignedRecords slice(long position, int size) {
             int length = (int) Math.min(size, sizeInBytes() - position);
-            ByteBuffer piece = ByteBuffer.allocate(length);
-            if (position < stateFrom()) {
-                ByteBuffer front =
-                        ByteBuffer.allocate((int) stateFrom())
+            ByteBuffer chunk = ByteBuffer.allocate(length);
+            if (position < statePosition()) {
+                ByteBuffer prefix =
+                        ByteBuffer.allocate((int) statePosition())
                                 .putInt(manifest.limit())
                                 .put(manifest.duplicate())
                                 .flip()
                                 .position((int) position);
-                piece.put(front.limit(Math.min(front.limit(), front.position() + length)));
+                chunk.put(prefix.limit(Math.min(prefix.limit(), prefix.position() + length)));
             }
-            if (piece.hasRemaining()) {
-                readState(piece, position + piece.position() - stateFrom());
+            if (chunk.hasRemaining()) {
+                readState(chunk, position + chunk.position() - statePosition());
             }
-            return new UnalignedMemoryRecords(piece.flip());
+            return new UnalignedMemoryRecords(chunk.flip());
         }
 
-        private void readState(ByteBuffer piece, long position) {
+        private void readState(ByteBuffer chunk, long position) {
             try (Disk.File file = disk.open(state, false)) {
-                file.read(piece, position);
+                file.read(chunk, position);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -87,28 +87,28 @@ final class SnapshotTransfer {
     }
 
     /// Where it becomes a snapshot of this member.
-    interface Target {
+    interface Installer {
         /// The state is complete in `unfinished`, or there is none.
         void finish(ByteBuffer manifest, boolean hasState) throws IOException;
     }
 
     /// What a member receives: the manifest is gathered, the state goes to a file at once. Driver thread only.
-    static final class Received implements RawSnapshotWriter {
+    static final class Receiver implements RawSnapshotWriter {
         private final OffsetAndEpoch id;
         private final Disk disk;
-        private final String unfinished;
-        private final Target target;
-        private final ByteArrayOutputStream front = new ByteArrayOutputStream();
+        private final String temporaryFile;
+        private final Installer installer;
+        private final ByteArrayOutputStream prefix = new ByteArrayOutputStream();
         private Disk.@Nullable File file;
         private long bytes;
         private boolean frozen;
 
         /// @param unfinished the file that takes the state
-        Received(OffsetAndEpoch id, Disk disk, String unfinished, Target target) {
+        Receiver(OffsetAndEpoch id, Disk disk, String temporaryFile, Installer installer) {
             this.id = id;
             this.disk = disk;
-            this.unfinished = unfinished;
-            this.target = target;
+            this.temporaryFile = temporaryFile;
+            this.installer = installer;
         }
 
         @Override
@@ -131,33 +131,33 @@ final class SnapshotTransfer {
             append(records.buffer().duplicate());
         }
 
-        private void append(ByteBuffer piece) {
-            bytes += piece.remaining();
-            while (piece.hasRemaining() && front.size() < frontBytes()) {
+        private void append(ByteBuffer chunk) {
+            bytes += chunk.remaining();
+            while (chunk.hasRemaining() && prefix.size() < prefixBytes()) {
                 byte[] copy =
-                        new byte[(int) Math.min(piece.remaining(), frontBytes() - front.size())];
-                piece.get(copy);
-                front.writeBytes(copy);
+                        new byte[(int) Math.min(chunk.remaining(), prefixBytes() - prefix.size())];
+                chunk.get(copy);
+                prefix.writeBytes(copy);
             }
-            if (piece.hasRemaining()) {
-                appendState(piece);
+            if (chunk.hasRemaining()) {
+                appendState(chunk);
             }
         }
 
         /// Of the length and the manifest, as far as that is known.
-        private long frontBytes() {
-            return front.size() < LENGTH_BYTES
+        private long prefixBytes() {
+            return prefix.size() < LENGTH_BYTES
                     ? LENGTH_BYTES
-                    : LENGTH_BYTES + (long) ByteBuffer.wrap(front.toByteArray()).getInt();
+                    : LENGTH_BYTES + (long) ByteBuffer.wrap(prefix.toByteArray()).getInt();
         }
 
-        private void appendState(ByteBuffer piece) {
+        private void appendState(ByteBuffer chunk) {
             try {
                 if (file == null) {
-                    file = disk.open(unfinished, true);
+                    file = disk.open(temporaryFile, true);
                     file.truncate(0);
                 }
-                file.write(piece, bytes - piece.remaining() - front.size());
+                file.write(chunk, bytes - chunk.remaining() - prefix.size());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -177,10 +177,10 @@ final class SnapshotTransfer {
                     state.close();
                     file = null;
                 }
-                byte[] all = front.toByteArray();
+                byte[] all = prefix.toByteArray();
                 ByteBuffer manifest =
                         ByteBuffer.wrap(all, LENGTH_BYTES, all.length - LENGTH_BYTES).slice();
-                target.finish(manifest, state != null);
+                installer.finish(manifest, state != null);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -189,7 +189,7 @@ final class SnapshotTransfer {
 
         @Override
         public void close() {
-            front.reset();
+            prefix.reset();
             try {
                 if (file != null) {
                     file.close();

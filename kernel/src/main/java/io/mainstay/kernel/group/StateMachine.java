@@ -33,32 +33,32 @@ public interface StateMachine<C, R> {
 
     /// Decodes a command of [CommandBatcher#submitWithBody]: its body stays in the journal, and is
     /// read from [Bodies] by address and length. For groups of the kind [GroupKind#QUEUES].
-    default C decodeWithBody(int version, ByteBuffer head, long bodyAddress, int bodyBytes) {
+    default C decodeWithPayload(int version, ByteBuffer head, long payloadAddress, int payloadBytes) {
         throw new Check.InvariantViolation("machine " + id() + " takes no large bodies");
     }
 
     /// Whether a command takes no longer than its bytes suggest, whatever the state is, and so does [#publish] after it. Then the thread that other nodes wait for may apply it.
     ///
     /// @param command not decoded; its position stays
-    default boolean isQuick(ByteBuffer command) {
+    default boolean isCheapToApply(ByteBuffer command) {
         return false;
     }
 
     /// Whether bytes of the command may be asked of [Bodies] later.
-    default boolean holdsBody(C command) {
+    default boolean retainsPayload(C command) {
         return false;
     }
 
     /// The lowest address that may still be asked of [Bodies]; `Long.MAX_VALUE` if none.
-    default long bodiesNeededFrom() {
+    default long payloadsNeededFrom() {
         return Long.MAX_VALUE;
     }
 
     /// The lowest address that is worth its place in the heap; what lies below is read from the journal.
     ///
     /// @param end behind the last entry that was applied
-    default long bodiesWantedFrom(long end) {
-        return bodiesNeededFrom();
+    default long payloadsCachedFrom(long end) {
+        return payloadsNeededFrom();
     }
 
     /// Names each body that may still be asked of [Bodies] and begins at or above `from` and below `to`; in any order, the same one more than once if
@@ -66,15 +66,15 @@ public interface StateMachine<C, R> {
     ///
     /// A machine with [large bodies][#decodeWithBody] also names those that begin below `from` and
     /// [may reach][Bodies#mayReach] it.
-    default void bodies(long from, long to, BodySink sink) {}
+    default void forEachPayload(long from, long to, PayloadSink sink) {}
 
     /// Bytes of all bodies that may still be asked of [Bodies], and [#BODY_OVERHEAD_BYTES] for each; one that several need may be counted for each.
-    default long bodyBytes() {
+    default long livePayloadBytes() {
         return 0;
     }
 
     /// What a body takes beside its bytes where it was moved to: a bound.
-    int BODY_OVERHEAD_BYTES = 32;
+    int PAYLOAD_OVERHEAD_BYTES = 32;
 
     /// Applies one command.
     ///
@@ -90,7 +90,7 @@ public interface StateMachine<C, R> {
     void snapshot(SnapshotSink sink);
 
     /// The state of this moment, for another thread to write while commands go on. `null`: only [#snapshot] writes it.
-    default @Nullable Frozen frozen() {
+    default @Nullable FrozenState frozenState() {
         return null;
     }
 
@@ -100,12 +100,12 @@ public interface StateMachine<C, R> {
 
     /// Where files lie that a snapshot names, if there are any: a folder of the data directory that is this machine's alone. What a snapshot names does not change as long as no
     /// later one is durable, and has no other meaning on any member: who takes the snapshot over gets copies of the same names.
-    default @Nullable String folder() {
+    default @Nullable String filesDirectory() {
         return null;
     }
 
     /// What [#snapshot] wrote last is durable, and no older snapshot is used again. Called once for each, some time after it.
-    default void snapshotDurable() {}
+    default void onSnapshotDurable() {}
 
     /// The newest version of a snapshot that this machine reads.
     int snapshotVersion();
@@ -119,12 +119,12 @@ public interface StateMachine<C, R> {
     long digest();
 
     /// Takes the place of one body.
-    interface BodySink {
-        void body(long address, int bytes);
+    interface PayloadSink {
+        void accept(long address, int bytes);
     }
 
     /// A state that does not change any more.
-    interface Frozen {
+    interface FrozenState {
 
         /// Writes the same bytes each time. Any thread.
         void snapshot(SnapshotSink sink);

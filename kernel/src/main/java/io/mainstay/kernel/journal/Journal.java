@@ -39,10 +39,10 @@ public interface Journal extends AutoCloseable {
     /// From now on files for later records are made ready by [#prepare], on a thread of its own, and not by [#sync], whose callers would wait for them.
     ///
     /// @param due called by the thread that syncs when it is time for [#prepare]
-    void prepareBeside(Runnable due);
+    void enableAsyncPreallocation(Runnable onDue);
 
     /// Makes a part of the next file ready if it is time. One thread, beside appends and syncs; it has ended when the journal is closed.
-    void prepare();
+    void preallocate();
 
     /// Hands everything appended to the operating system, so that the next [#sync()] covers it. Driver thread only.
     void flush();
@@ -58,7 +58,7 @@ public interface Journal extends AutoCloseable {
     /// @param payloadBytes of the whole record, which ends at `recordEnd`
     /// @param from the first byte of the payload that is wanted
     /// @return null if the record is gone, or this journal reads whole ones only
-    default @Nullable Unchecked part(long recordEnd, int payloadBytes, int from, int bytes) {
+    default @Nullable UncheckedRange payloadRange(long recordEnd, int payloadBytes, int from, int bytes) {
         return null;
     }
 
@@ -68,41 +68,41 @@ public interface Journal extends AutoCloseable {
     /// Calls `replay` for each intact record in order, from the oldest segment kept. Once, before the first append.
     ///
     /// @throws DamagedJournalException if there is damage below the highest synced mark, with file, position and range
-    void replay(Replay replay) throws IOException;
+    void replay(ReplayHandler replay) throws IOException;
 
     /// Where a replay of `group` alone has to begin: it needs nothing that lies before. Driver thread only.
-    long neededFrom(int group);
+    long firstNeededPosition(int group);
 
     /// Calls `replay` for each record of `group` in order from the segment of `from` on, below `to`, which is synced; appends and syncs go on
     /// beside it. The group releases nothing meanwhile. Any thread.
     ///
     /// @throws DamagedJournalException if something below `to` cannot be read, with file, position and range
-    void replay(int group, long from, long to, Replay replay) throws IOException;
+    void replay(int group, long from, long to, ReplayHandler replay) throws IOException;
 
     /// Calls `replay` for each record of all groups in order from the oldest segment on, below `to`, which is synced; appends and syncs go on beside it. The
     /// segments are [kept][#keepSegments] meanwhile. Any thread.
     ///
     /// @throws DamagedJournalException if something below `to` cannot be read, with file, position and range
-    void replay(long to, Replay replay) throws IOException;
+    void replay(long to, ReplayHandler replay) throws IOException;
 
     /// Whether segments stay although no group needs them: they are read. Driver thread only.
-    void keepSegments(boolean kept);
+    void retainSegments(boolean retain);
 
     /// Writes the clean-stop mark, syncs and closes.
     @Override
     void close() throws IOException;
 
     /// A failed write or sync: no record is taken any more.
-    boolean failed();
+    boolean hasFailed();
 
     /// The disk watermark is reached: only records that may use the reserve are taken.
-    boolean full();
+    boolean isFull();
 
     JournalStats stats();
 
     /// Sees each record at a start. `payload` is valid during the call only.
-    interface Replay {
-        void record(
+    interface ReplayHandler {
+        void onRecord(
                 RecordType type,
                 int group,
                 long baseOffset,
@@ -113,7 +113,7 @@ public interface Journal extends AutoCloseable {
 
         /// Sees a record whose header is intact and whose payload, which was durable, is not what was written. Returns true if nothing of it is needed to
         /// go on: then the record is passed over, and reading it fails later. Otherwise the journal is refused.
-        default boolean damaged(
+        default boolean onCorruptRecord(
                 RecordType type,
                 int group,
                 long baseOffset,
@@ -144,10 +144,10 @@ public interface Journal extends AutoCloseable {
     }
 
     /// Bytes below the synced mark are not what was written.
-    final class DamagedJournalException extends IOException {
+    final class CorruptJournalException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        public DamagedJournalException(String message) {
+        public CorruptJournalException(String message) {
             super(message);
         }
     }

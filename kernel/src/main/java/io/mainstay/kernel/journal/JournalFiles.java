@@ -1,6 +1,6 @@
 package io.mainstay.kernel.journal;
 
-import io.mainstay.kernel.journal.Journal.DamagedJournalException;
+import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.platform.Disk;
 
 import java.io.IOException;
@@ -12,12 +12,12 @@ import java.util.TreeMap;
 /// write. The file [#BEGUN] tells a journal that lost all its segments from one that never had any.
 final class JournalFiles {
 
-    static final String BEGUN = Segment.DIRECTORY + "/begun";
+    static final String INITIALIZED_MARKER = Segment.DIRECTORY + "/begun";
 
     private JournalFiles() {}
 
     /// Names of the files that bear a segment's name, by sequence.
-    static TreeMap<Long, String> names(Disk disk) throws IOException {
+    static TreeMap<Long, String> segmentNames(Disk disk) throws IOException {
         TreeMap<Long, String> names = new TreeMap<>();
         for (String name : disk.list(Segment.DIRECTORY)) {
             if (name.matches("\\d{16}" + Segment.SUFFIX.replace(".", "\\."))) {
@@ -30,11 +30,11 @@ final class JournalFiles {
 
     /// The size that the first readable block names, all segments have one; 0 if there is none.
     static int segmentBytes(Disk disk) throws IOException {
-        for (String name : names(disk).values()) {
+        for (String name : segmentNames(disk).values()) {
             try (Disk.File file = disk.open(name, false)) {
-                Segment.Block block = Segment.readBlock(file);
-                if (block != null && block.isKnownVersion()) {
-                    return block.totalBytes();
+                Segment.FileHeader header = Segment.readFileHeader(file);
+                if (header != null && header.isKnownVersion()) {
+                    return header.totalBytes();
                 }
             }
         }
@@ -45,8 +45,8 @@ final class JournalFiles {
     ///
     /// @throws IOException if another one than these two is configured
     static int segmentBytes(Disk disk, JournalConfig config) throws IOException {
-        int present = segmentBytes(disk);
-        if (present == 0 || present == config.segmentBytes()) {
+        int existing = segmentBytes(disk);
+        if (existing == 0 || existing == config.segmentBytes()) {
             return config.segmentBytes();
         }
         if (config.segmentBytes() != JournalConfig.DEFAULT.segmentBytes()) {
@@ -56,17 +56,17 @@ final class JournalFiles {
                             + ", but "
                             + disk.describe(Segment.DIRECTORY)
                             + " was made with segments of "
-                            + present
+                            + existing
                             + " bytes, which cannot be changed: leave the key out or set it to "
-                            + present);
+                            + existing);
         }
-        return present;
+        return existing;
     }
 
     static TreeMap<Long, Segment> openSegments(Disk disk, int segmentBytes) throws IOException {
         TreeMap<Long, Segment> segments = new TreeMap<>();
         try {
-            for (var entry : names(disk).entrySet()) {
+            for (var entry : segmentNames(disk).entrySet()) {
                 open(disk, segmentBytes, segments, entry.getKey(), entry.getValue());
             }
         } catch (IOException e) {
@@ -75,8 +75,8 @@ final class JournalFiles {
             }
             throw e;
         }
-        if (segments.isEmpty() && disk.exists(BEGUN)) {
-            throw new DamagedJournalException(
+        if (segments.isEmpty() && disk.exists(INITIALIZED_MARKER)) {
+            throw new CorruptJournalException(
                     "journal: all segments of "
                             + disk.describe(Segment.DIRECTORY)
                             + " are missing");
@@ -92,42 +92,42 @@ final class JournalFiles {
             String name)
             throws IOException {
         if (!segments.isEmpty() && segments.lastKey() != sequence - 1) {
-            throw missing(disk, segments.lastKey() + 1, segmentBytes);
+            throw missingSegment(disk, segments.lastKey() + 1, segmentBytes);
         }
         Disk.File file = disk.open(name, false);
-        Segment.Block block = Segment.readBlock(file);
+        Segment.FileHeader header = Segment.readFileHeader(file);
         long size = file.size();
-        if (block != null
-                && block.sequence() == sequence
-                && block.isKnownVersion()
-                && block.totalBytes() == segmentBytes
+        if (header != null
+                && header.sequence() == sequence
+                && header.isKnownVersion()
+                && header.totalBytes() == segmentBytes
                 && size == segmentBytes) {
-            segments.put(sequence, new Segment(name, file, sequence, block.salt()));
+            segments.put(sequence, new Segment(name, file, sequence, header.salt()));
             return;
         }
         file.close();
-        if (block != null && block.sequence() == sequence && block.totalBytes() == segmentBytes) {
-            refuseSize(disk, name, block, size);
+        if (header != null && header.sequence() == sequence && header.totalBytes() == segmentBytes) {
+            checkSize(disk, name, header, size);
         }
-        if (block == null || block.sequence() != sequence) {
-            throw new DamagedJournalException(
+        if (header == null || header.sequence() != sequence) {
+            throw new CorruptJournalException(
                     "journal: "
                             + disk.describe(name)
                             + " is damaged at bytes 0 to "
-                            + Segment.BLOCK_BYTES
+                            + Segment.FILE_HEADER_BYTES
                             + ": positions "
                             + sequence * segmentBytes
                             + " to "
                             + (sequence + 1) * segmentBytes
                             + " cannot be read");
         }
-        throw new DamagedJournalException(
+        throw new CorruptJournalException(
                 "journal: "
                         + disk.describe(name)
                         + " has format "
-                        + block.version()
+                        + header.version()
                         + " and segments of "
-                        + block.totalBytes()
+                        + header.totalBytes()
                         + " bytes; this program reads format 1, and the others have "
                         + segmentBytes
                         + " bytes");
@@ -135,28 +135,28 @@ final class JournalFiles {
 
     /// A segment has its whole size, durably, before it bears its name: a shorter one was cut by somebody, and what it held behind the cut,
     /// marks too, is not known.
-    private static void refuseSize(Disk disk, String name, Segment.Block block, long size)
-            throws DamagedJournalException {
-        if (size != block.totalBytes()) {
-            long base = block.sequence() * block.totalBytes();
-            throw new DamagedJournalException(
+    private static void checkSize(Disk disk, String name, Segment.FileHeader header, long size)
+            throws CorruptJournalException {
+        if (size != header.totalBytes()) {
+            long base = header.sequence() * header.totalBytes();
+            throw new CorruptJournalException(
                     "journal: "
                             + disk.describe(name)
                             + " has "
                             + size
                             + " bytes of "
-                            + block.totalBytes()
+                            + header.totalBytes()
                             + ": positions "
                             + (base + size)
                             + " to "
-                            + (base + block.totalBytes())
+                            + (base + header.totalBytes())
                             + " are missing");
         }
     }
 
-    static DamagedJournalException damaged(
+    static CorruptJournalException corruptSegment(
             Disk disk, String name, int at, long position, long durableBelow) {
-        return new DamagedJournalException(
+        return new CorruptJournalException(
                 "journal: "
                         + disk.describe(name)
                         + " is damaged at byte "
@@ -168,8 +168,8 @@ final class JournalFiles {
                         + " were durable and cannot be read");
     }
 
-    static DamagedJournalException missing(Disk disk, long sequence, int segmentBytes) {
-        return new DamagedJournalException(
+    static CorruptJournalException missingSegment(Disk disk, long sequence, int segmentBytes) {
+        return new CorruptJournalException(
                 "journal: "
                         + disk.describe(Segment.nameOf(sequence))
                         + " is missing: positions "

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.journal;
 
-import io.mainstay.kernel.journal.Journal.DamagedJournalException;
+import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.kernel.journal.RecordFormat.Header;
 import io.mainstay.platform.Disk;
 
@@ -25,10 +25,10 @@ final class JournalScan {
     private long oldestNeeded = 1;
 
     /// The highest mark behind the first bad record, -1 if nobody looked or there is none.
-    private long markBehindAll = -1;
+    private long highestMarkInTail = -1;
 
-    private boolean ended;
-    private boolean stoppedInOrder;
+    private boolean reachedSegmentEnd;
+    private boolean cleanStop;
 
     JournalScan(Disk disk, int segmentBytes, NavigableMap<Long, Segment> segments) {
         this.disk = disk;
@@ -43,52 +43,52 @@ final class JournalScan {
         long position = 0;
         for (Segment segment : segments.values()) {
             long base = segment.sequence() * segmentBytes;
-            ended = false;
-            int behind =
+            reachedSegmentEnd = false;
+            int scanEnd =
                     new SegmentScan(segment, segmentBytes)
-                            .records(Segment.BLOCK_BYTES, new Records(segment, base, visitor));
-            position = base + behind;
-            if (!ended) {
-                refuseDamage(segment, behind);
+                            .scanRecords(Segment.FILE_HEADER_BYTES, new RecordVisitor(segment, base, visitor));
+            position = base + scanEnd;
+            if (!reachedSegmentEnd) {
+                failIfCorrupt(segment, scanEnd);
                 break;
             }
         }
-        if (ended) {
+        if (reachedSegmentEnd) {
             // A segment is closed only after its successor is durable.
-            throw JournalFiles.missing(disk, segments.lastKey() + 1, segmentBytes);
+            throw JournalFiles.missingSegment(disk, segments.lastKey() + 1, segmentBytes);
         }
         if (!segments.isEmpty() && segments.firstKey() > oldestNeeded) {
-            throw JournalFiles.missing(disk, segments.firstKey() - 1, segmentBytes);
+            throw JournalFiles.missingSegment(disk, segments.firstKey() - 1, segmentBytes);
         }
         return position;
     }
 
-    private final class Records implements SegmentScan.Visitor {
+    private final class RecordVisitor implements SegmentScan.Visitor {
         private final Segment segment;
         private final long base;
         private final Visitor visitor;
 
-        Records(Segment segment, long base, Visitor visitor) {
+        RecordVisitor(Segment segment, long base, Visitor visitor) {
             this.segment = segment;
             this.base = base;
             this.visitor = visitor;
         }
 
         @Override
-        public boolean record(Header header, int endInSegment, ByteBuffer payload) {
-            note(header);
-            if (!ended) {
-                visitor.record(header, base + endInSegment, payload);
+        public boolean onRecord(Header header, int endInSegment, ByteBuffer payload) {
+            track(header);
+            if (!reachedSegmentEnd) {
+                visitor.onRecord(header, base + endInSegment, payload);
             }
-            return !ended;
+            return !reachedSegmentEnd;
         }
 
         /// What no mark calls synced is a torn tail and never passed over.
         @Override
-        public boolean damaged(Header header, int endInSegment, ByteBuffer payload)
+        public boolean onCorruptRecord(Header header, int endInSegment, ByteBuffer payload)
                 throws IOException {
-            if (base + endInSegment > highestMarkBehind(segment, endInSegment)
-                    || !visitor.damaged(header, base + endInSegment, payload)) {
+            if (base + endInSegment > highestMarkAfter(segment, endInSegment)
+                    || !visitor.onCorruptRecord(header, base + endInSegment, payload)) {
                 return false;
             }
             LOG.error(
@@ -102,32 +102,32 @@ final class JournalScan {
         }
     }
 
-    private void note(Header header) {
-        ended = header.type() == RecordType.SEGMENT_END;
-        stoppedInOrder = header.type() == RecordType.CLEAN_STOP;
+    private void track(Header header) {
+        reachedSegmentEnd = header.type() == RecordType.SEGMENT_END;
+        cleanStop = header.type() == RecordType.CLEAN_STOP;
         highestMark = Math.max(highestMark, header.durableBelow());
         oldestNeeded = Math.max(oldestNeeded, header.oldestSegment());
     }
 
     /// Looks behind the first bad record for a mark that says it was synced.
-    private void refuseDamage(Segment segment, int behind) throws IOException {
-        long position = segment.sequence() * segmentBytes + behind;
-        long highest = highestMarkBehind(segment, behind);
+    private void failIfCorrupt(Segment segment, int scanEnd) throws IOException {
+        long position = segment.sequence() * segmentBytes + scanEnd;
+        long highest = highestMarkAfter(segment, scanEnd);
         if (highest > position) {
-            throw JournalFiles.damaged(disk, segment.name(), behind, position, highest);
+            throw JournalFiles.corruptSegment(disk, segment.name(), scanEnd, position, highest);
         }
     }
 
-    private long highestMarkBehind(Segment segment, int behind) throws IOException {
-        if (markBehindAll < 0) {
-            long highest = new SegmentScan(segment, segmentBytes).highestMark(behind);
+    private long highestMarkAfter(Segment segment, int scanEnd) throws IOException {
+        if (highestMarkInTail < 0) {
+            long highest = new SegmentScan(segment, segmentBytes).highestMark(scanEnd);
             for (Segment later : segments.tailMap(segment.sequence(), false).values()) {
                 SegmentScan scan = new SegmentScan(later, segmentBytes);
-                highest = Math.max(highest, scan.highestMark(Segment.BLOCK_BYTES));
+                highest = Math.max(highest, scan.highestMark(Segment.FILE_HEADER_BYTES));
             }
-            markBehindAll = highest;
+            highestMarkInTail = highest;
         }
-        return Math.max(highestMark, markBehindAll);
+        return Math.max(highestMark, highestMarkInTail);
     }
 
     /// The position below which everything was durable, by the highest mark among the intact records; -1 if there is none.
@@ -138,14 +138,14 @@ final class JournalScan {
     /// Zeroes what stands behind `cut`, so that it can never be taken for records again, and drops later segments, the last one first:
     /// a power cut in between leaves no hole. Returns the bytes that were not zero; a file that had an earlier use may have some of
     /// that, so they count only if the node was not stopped in order.
-    long cutTail(long cut) throws IOException {
+    long truncateTail(long tailStart) throws IOException {
         long bytes = 0;
-        long sequence = cut / segmentBytes;
+        long sequence = tailStart / segmentBytes;
         for (Segment later :
                 java.util.List.copyOf(segments.tailMap(sequence, false).descendingMap().values())) {
             bytes +=
                     new SegmentScan(later, segmentBytes)
-                            .dirtyBytes(Segment.BLOCK_BYTES, segmentBytes);
+                            .countNonZeroBytes(Segment.FILE_HEADER_BYTES, segmentBytes);
             later.file().close();
             disk.delete(later.name());
             disk.syncDirectory(Segment.DIRECTORY);
@@ -153,15 +153,15 @@ final class JournalScan {
         }
         Segment last = segments.get(sequence);
         if (last != null) {
-            bytes += zero(last, (int) (cut % segmentBytes));
+            bytes += zero(last, (int) (tailStart % segmentBytes));
         }
-        return stoppedInOrder ? 0 : bytes;
+        return cleanStop ? 0 : bytes;
     }
 
     /// One byte stays until the zeros behind it are durable: if their sync fails, the next start is shown zeros that the disk does not have, and knows by
     /// that byte that all of them are to be written again.
     private long zero(Segment segment, int from) throws IOException {
-        long dirty = new SegmentScan(segment, segmentBytes).dirtyBytes(from, segmentBytes);
+        long dirty = new SegmentScan(segment, segmentBytes).countNonZeroBytes(from, segmentBytes);
         if (dirty > 0) {
             Disk.File file = segment.file();
             file.write(ByteBuffer.wrap(new byte[] {-1}), from);
@@ -176,10 +176,10 @@ final class JournalScan {
 
     @FunctionalInterface
     interface Visitor {
-        void record(Header header, long recordEnd, ByteBuffer payload);
+        void onRecord(Header header, long recordEnd, ByteBuffer payload);
 
         /// See [Journal.Replay#damaged].
-        default boolean damaged(Header header, long recordEnd, ByteBuffer payload) {
+        default boolean onCorruptRecord(Header header, long recordEnd, ByteBuffer payload) {
             return false;
         }
     }

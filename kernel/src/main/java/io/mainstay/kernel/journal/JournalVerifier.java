@@ -1,7 +1,7 @@
 package io.mainstay.kernel.journal;
 
 import io.mainstay.kernel.journal.RecordFormat.Header;
-import io.mainstay.kernel.journal.VerifyReport.Damage;
+import io.mainstay.kernel.journal.VerifyReport.Corruption;
 import io.mainstay.kernel.journal.VerifyReport.GroupCount;
 import io.mainstay.platform.Disk;
 
@@ -19,7 +19,7 @@ public final class JournalVerifier {
 
     private final Disk disk;
     private final List<Gap> gaps = new ArrayList<>();
-    private final List<Damage> damages = new ArrayList<>();
+    private final List<Corruption> corruptions = new ArrayList<>();
     private final TreeMap<Integer, GroupCount> groups = new TreeMap<>();
     private int segmentBytes;
     private long durableBelow = -1;
@@ -45,36 +45,36 @@ public final class JournalVerifier {
     }
 
     private VerifyReport run() throws IOException {
-        TreeMap<Long, String> names = JournalFiles.names(disk);
+        TreeMap<Long, String> names = JournalFiles.segmentNames(disk);
         segmentBytes = JournalFiles.segmentBytes(disk);
         long previous = 0;
         for (var entry : names.entrySet()) {
             long sequence = entry.getKey();
             for (long hole = previous + 1; previous > 0 && hole < sequence; hole++) {
-                missing(hole);
+                reportMissing(hole);
             }
             try (Disk.File file = disk.open(entry.getValue(), false)) {
-                segment(sequence, entry.getValue(), file);
+                verifySegment(sequence, entry.getValue(), file);
             }
             previous = sequence;
         }
         if (names.isEmpty()
-                ? disk.exists(JournalFiles.BEGUN)
+                ? disk.exists(JournalFiles.INITIALIZED_MARKER)
                 : lastType == RecordType.SEGMENT_END) {
-            missing(previous + 1);
+            reportMissing(previous + 1);
         }
         if (!names.isEmpty() && names.firstKey() > oldestNeeded) {
-            missing(names.firstKey() - 1);
+            reportMissing(names.firstKey() - 1);
         }
         long tailBytes = 0;
         for (Gap gap : gaps) {
             if (gap.position() < durableBelow) {
-                damages.add(gap.damage("durable, and not what was written"));
+                corruptions.add(gap.toCorruption("durable, and not what was written"));
             } else if (lastType != RecordType.CLEAN_STOP) {
                 tailBytes += gap.dirtyBytes();
             }
         }
-        damages.sort(java.util.Comparator.comparingLong(Damage::position));
+        corruptions.sort(java.util.Comparator.comparingLong(Corruption::position));
         return new VerifyReport(
                 names.size(),
                 segmentBytes,
@@ -84,13 +84,13 @@ public final class JournalVerifier {
                 lastType == RecordType.CLEAN_STOP,
                 records,
                 tailBytes,
-                damages,
+                corruptions,
                 List.copyOf(groups.values()));
     }
 
-    private void missing(long sequence) {
-        damages.add(
-                new Damage(
+    private void reportMissing(long sequence) {
+        corruptions.add(
+                new Corruption(
                         disk.describe(Segment.nameOf(sequence)),
                         sequence * segmentBytes,
                         0,
@@ -98,11 +98,11 @@ public final class JournalVerifier {
                         "the file is missing"));
     }
 
-    private void segment(long sequence, String name, Disk.File file) throws IOException {
-        Segment.Block block = Segment.readBlock(file);
-        if (block == null || block.sequence() != sequence || !block.isKnownVersion()) {
-            damages.add(
-                    new Damage(
+    private void verifySegment(long sequence, String name, Disk.File file) throws IOException {
+        Segment.FileHeader fileHeader = Segment.readFileHeader(file);
+        if (fileHeader == null || fileHeader.sequence() != sequence || !fileHeader.isKnownVersion()) {
+            corruptions.add(
+                    new Corruption(
                             disk.describe(name),
                             sequence * segmentBytes,
                             0,
@@ -112,8 +112,8 @@ public final class JournalVerifier {
             return;
         }
         if (file.size() != segmentBytes) {
-            damages.add(
-                    new Damage(
+            corruptions.add(
+                    new Corruption(
                             disk.describe(name),
                             sequence * segmentBytes + file.size(),
                             file.size(),
@@ -121,35 +121,35 @@ public final class JournalVerifier {
                             "the file has " + file.size() + " bytes of " + segmentBytes));
         }
         SegmentScan scan =
-                new SegmentScan(new Segment(name, file, sequence, block.salt()), segmentBytes);
+                new SegmentScan(new Segment(name, file, sequence, fileHeader.salt()), segmentBytes);
         long base = sequence * segmentBytes;
-        int at = Segment.BLOCK_BYTES;
+        int at = Segment.FILE_HEADER_BYTES;
         while (at >= 0) {
             int from = at;
-            int behind =
-                    scan.records(
+            int scanEnd =
+                    scan.scanRecords(
                             from,
                             (header, endInSegment, payload) -> {
-                                note(header, base + endInSegment);
+                                track(header, base + endInSegment);
                                 return header.type() != RecordType.SEGMENT_END;
                             });
-            if (behind > from && lastType == RecordType.SEGMENT_END) {
+            if (scanEnd > from && lastType == RecordType.SEGMENT_END) {
                 return;
             }
             // A header may be intact while its payload is not: look behind it.
-            at = scan.nextHeader(behind + RecordFormat.ALIGNMENT);
+            at = scan.nextHeader(scanEnd + RecordFormat.ALIGNMENT);
             int to = at < 0 ? segmentBytes : at;
             gaps.add(
                     new Gap(
                             disk.describe(name),
-                            base + behind,
-                            behind,
+                            base + scanEnd,
+                            scanEnd,
                             to,
-                            scan.dirtyBytes(behind, to)));
+                            scan.countNonZeroBytes(scanEnd, to)));
         }
     }
 
-    private void note(Header header, long recordEnd) {
+    private void track(Header header, long recordEnd) {
         records++;
         lastType = header.type();
         end = recordEnd;
@@ -177,8 +177,8 @@ public final class JournalVerifier {
     }
 
     private record Gap(String file, long position, long from, long to, long dirtyBytes) {
-        Damage damage(String reason) {
-            return new Damage(file, position, from, to, reason);
+        Corruption toCorruption(String reason) {
+            return new Corruption(file, position, from, to, reason);
         }
     }
 }

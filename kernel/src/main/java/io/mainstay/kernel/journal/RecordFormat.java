@@ -32,19 +32,19 @@ final class RecordFormat {
         return HEADER_BYTES + ((payloadBytes + ALIGNMENT - 1) & -ALIGNMENT);
     }
 
-    static void putHeader(ByteBuffer target, long salt, int place, Header header) {
+    static void putHeader(ByteBuffer target, long salt, int positionInSegment, Header header) {
         int at = target.position();
         target.putInt(MAGIC).putInt(0).putLong(header.sequence());
         target.put((byte) header.type().number()).put((byte) 0).putShort((short) 0);
         target.putInt(header.group()).putLong(header.baseOffset()).putLong(header.lastOffset());
         target.putInt(header.epoch()).putInt(header.payloadBytes()).putInt(header.payloadCrc());
         target.putInt(0);
-        target.putInt(at + 4, headerCrc(target.slice(at, HEADER_BYTES), salt, place));
+        target.putInt(at + 4, headerCrc(target.slice(at, HEADER_BYTES), salt, positionInSegment));
     }
 
     /// The header at the buffer's position, or `null` if there is none of this segment's life and `place`. Does not move the position.
-    static @org.jspecify.annotations.Nullable Header header(
-            ByteBuffer source, long salt, long sequence, int place) {
+    static @org.jspecify.annotations.Nullable Header readHeader(
+            ByteBuffer source, long salt, long sequence, int positionInSegment) {
         int at = source.position();
         if (source.remaining() < HEADER_BYTES
                 || source.getInt(at) != MAGIC
@@ -57,7 +57,7 @@ final class RecordFormat {
                 || payloadBytes < 0
                 || payloadBytes > MAX_PAYLOAD_BYTES
                 || source.getInt(at + 4)
-                        != headerCrc(source.slice(at, HEADER_BYTES), salt, place)) {
+                        != headerCrc(source.slice(at, HEADER_BYTES), salt, positionInSegment)) {
             return null;
         }
         return new Header(
@@ -71,13 +71,13 @@ final class RecordFormat {
                 source.getInt(at + 48));
     }
 
-    private static int headerCrc(ByteBuffer header, long salt, int place) {
+    private static int headerCrc(ByteBuffer header, long salt, int positionInSegment) {
         CRC32C crc = new CRC32C();
         for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE) {
             crc.update((int) (salt >>> shift) & 0xff);
         }
         for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
-            crc.update(place >>> shift & 0xff);
+            crc.update(positionInSegment >>> shift & 0xff);
         }
         crc.update(header.slice(8, HEADER_BYTES - 8));
         return (int) crc.getValue();

@@ -22,7 +22,7 @@ record Segment(String name, Disk.File file, long sequence, long salt) {
     static final String DIRECTORY = "journal";
     static final String SUFFIX = ".seg";
     static final String SPARE_PREFIX = "spare-";
-    static final int BLOCK_BYTES = 64;
+    static final int FILE_HEADER_BYTES = 64;
 
     /// "MAINSTAY" in ASCII.
     private static final long MAGIC = 0x4D41494E53544159L;
@@ -35,34 +35,34 @@ record Segment(String name, Disk.File file, long sequence, long salt) {
     }
 
     /// Writes the block that starts a new life of `file`.
-    static Segment begin(String name, Disk.File file, long sequence, long salt, int totalBytes)
+    static Segment initialize(String name, Disk.File file, long sequence, long salt, int totalBytes)
             throws IOException {
-        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-        block.putLong(MAGIC).putInt(VERSION).putInt(totalBytes).putLong(sequence).putLong(salt);
-        block.putInt(crc(block));
-        block.position(BLOCK_BYTES).flip();
-        file.write(block, 0);
+        ByteBuffer header = ByteBuffer.allocate(FILE_HEADER_BYTES);
+        header.putLong(MAGIC).putInt(VERSION).putInt(totalBytes).putLong(sequence).putLong(salt);
+        header.putInt(crc(header));
+        header.position(FILE_HEADER_BYTES).flip();
+        file.write(header, 0);
         return new Segment(name, file, sequence, salt);
     }
 
     /// Reads the block, or returns `null` if it is not whole.
-    static @Nullable Block readBlock(Disk.File file) throws IOException {
-        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-        if (file.read(block, 0) < BLOCK_BYTES
-                || block.getLong(0) != MAGIC
-                || block.getInt(CRC_AT) != crc(block)) {
+    static @Nullable FileHeader readFileHeader(Disk.File file) throws IOException {
+        ByteBuffer header = ByteBuffer.allocate(FILE_HEADER_BYTES);
+        if (file.read(header, 0) < FILE_HEADER_BYTES
+                || header.getLong(0) != MAGIC
+                || header.getInt(CRC_AT) != crc(header)) {
             return null;
         }
-        return new Block(block.getInt(8), block.getInt(12), block.getLong(16), block.getLong(24));
+        return new FileHeader(header.getInt(8), header.getInt(12), header.getLong(16), header.getLong(24));
     }
 
-    private static int crc(ByteBuffer block) {
+    private static int crc(ByteBuffer header) {
         CRC32C crc = new CRC32C();
-        crc.update(block.duplicate().clear().slice(0, CRC_AT));
+        crc.update(header.duplicate().clear().slice(0, CRC_AT));
         return (int) crc.getValue();
     }
 
-    record Block(int version, int totalBytes, long sequence, long salt) {
+    record FileHeader(int version, int totalBytes, long sequence, long salt) {
 
         boolean isKnownVersion() {
             return version == VERSION;

@@ -24,7 +24,7 @@ final class SegmentScan {
     }
 
     /// Gives each intact record from the place `from` on to `visitor`; returns the place behind the last one.
-    int records(int from, Visitor visitor) throws IOException {
+    int scanRecords(int from, Visitor visitor) throws IOException {
         int at = from;
         while (true) {
             Header header = headerAt(at);
@@ -39,14 +39,14 @@ final class SegmentScan {
             ByteBuffer payload = window.slice(payloadAt, header.payloadBytes());
             if (RecordFormat.payloadCrc(payload) != header.payloadCrc()
                     || !isZero(payloadAt + header.payloadBytes(), at - windowAt + padded)) {
-                if (!visitor.damaged(header, at + padded, payload)) {
+                if (!visitor.onCorruptRecord(header, at + padded, payload)) {
                     return at;
                 }
                 at += padded;
                 continue;
             }
             at += padded;
-            if (!visitor.record(header, at, payload)) {
+            if (!visitor.onRecord(header, at, payload)) {
                 return at;
             }
         }
@@ -86,7 +86,7 @@ final class SegmentScan {
     }
 
     /// How many bytes from `from` up to `to` are not zero.
-    long dirtyBytes(int from, int to) throws IOException {
+    long countNonZeroBytes(int from, int to) throws IOException {
         long dirty = 0;
         int at = from;
         while (at < to && load(at, 1)) {
@@ -103,7 +103,7 @@ final class SegmentScan {
 
     private @Nullable Header headerAt(int at) throws IOException {
         return load(at, RecordFormat.HEADER_BYTES)
-                ? RecordFormat.header(
+                ? RecordFormat.readHeader(
                         window.slice(at - windowAt, RecordFormat.HEADER_BYTES),
                         segment.salt(),
                         segment.sequence(),
@@ -131,10 +131,10 @@ final class SegmentScan {
     /// Sees one intact record; returns false to stop behind it. `payload` is valid during the call only.
     @FunctionalInterface
     interface Visitor {
-        boolean record(Header header, int endInSegment, ByteBuffer payload);
+        boolean onRecord(Header header, int endInSegment, ByteBuffer payload);
 
         /// Sees a record whose header is intact and whose payload is not; returns whether it is passed over. If not, it ends what can be read.
-        default boolean damaged(Header header, int endInSegment, ByteBuffer payload)
+        default boolean onCorruptRecord(Header header, int endInSegment, ByteBuffer payload)
                 throws IOException {
             return false;
         }

@@ -50,22 +50,22 @@ public final class SegmentedJournal implements Journal {
     private final Platform platform;
     private final int segmentBytes;
     private final ConcurrentSkipListMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
-    private final SpareSegments spares;
-    private final Map<Integer, Long> lowest = new HashMap<>();
-    private final Map<Integer, Long> last = new HashMap<>();
+    private final SpareSegmentPool spares;
+    private final Map<Integer, Long> firstNeededByGroup = new HashMap<>();
+    private final Map<Integer, Long> lastEndByGroup = new HashMap<>();
     private final ByteBuffer staging = ByteBuffer.allocateDirect(STAGING_BYTES);
 
     private boolean replayed;
     private boolean open;
-    private boolean blockOpen;
-    private boolean kept;
+    private boolean commitBlockOpen;
+    private boolean retained;
     private long stagedAt;
 
     /// Pages below were written whole since the start.
-    private long wholeBelow;
+    private long pagesWrittenBelow;
 
-    private long wantedOldest = 1;
-    private long declaredOldest = 1;
+    private long oldestNeededSegment = 1;
+    private long declaredOldestSegment = 1;
     private long declaredAt;
     private volatile long end;
     private volatile long written;
@@ -74,19 +74,19 @@ public final class SegmentedJournal implements Journal {
     private volatile long records;
     private volatile long syncs;
     private volatile long syncNanos;
-    private long cutAtStart;
+    private long truncatedAtStart;
 
     /// Tells whoever prepares files that it is time; null: the thread that syncs does it.
-    private volatile @Nullable Runnable prepareDue;
+    private volatile @Nullable Runnable onPreallocationDue;
 
-    private final AtomicBoolean prepareAsked = new AtomicBoolean();
+    private final AtomicBoolean preallocationRequested = new AtomicBoolean();
 
     private SegmentedJournal(JournalConfig config, int segmentBytes, Platform platform) {
         this.platform = platform;
         this.disk = platform.disk();
         this.segmentBytes = segmentBytes;
         this.spares =
-                new SpareSegments(disk, platform.clock(), segmentBytes, config.watermarkBytes());
+                new SpareSegmentPool(disk, platform.clock(), segmentBytes, config.watermarkBytes());
     }
 
     /// Opens the journal of a data directory, or makes it. [#replay] must follow.
@@ -98,22 +98,22 @@ public final class SegmentedJournal implements Journal {
         int segmentBytes = JournalFiles.segmentBytes(platform.disk(), config);
         SegmentedJournal journal = new SegmentedJournal(config, segmentBytes, platform);
         journal.segments.putAll(JournalFiles.openSegments(platform.disk(), journal.segmentBytes));
-        journal.spares.takeOver();
+        journal.spares.adoptExisting();
         return journal;
     }
 
     @Override
-    public void replay(Replay replay) throws IOException {
+    public void replay(ReplayHandler replay) throws IOException {
         Check.that(!replayed, "a journal is replayed once");
         replayed = true;
         JournalScan scan = new JournalScan(disk, segmentBytes, segments);
-        long cut =
+        long tailStart =
                 scan.run(
                         new JournalScan.Visitor() {
                             @Override
-                            public void record(Header header, long recordEnd, ByteBuffer payload) {
-                                note(header, recordEnd);
-                                replay.record(
+                            public void onRecord(Header header, long recordEnd, ByteBuffer payload) {
+                                track(header, recordEnd);
+                                replay.onRecord(
                                         header.type(),
                                         header.group(),
                                         header.baseOffset(),
@@ -124,34 +124,34 @@ public final class SegmentedJournal implements Journal {
                             }
 
                             @Override
-                            public boolean damaged(
+                            public boolean onCorruptRecord(
                                     Header header, long recordEnd, ByteBuffer payload) {
-                                boolean passed = passedOver(replay, header, recordEnd, payload);
-                                if (passed) {
-                                    note(header, recordEnd);
+                                boolean skipped = skipCorrupt(replay, header, recordEnd, payload);
+                                if (skipped) {
+                                    track(header, recordEnd);
                                 }
-                                return passed;
+                                return skipped;
                             }
                         });
         if (segments.isEmpty()) {
-            end = begin(1);
+            end = startSegment(1);
         } else {
-            cutAtStart = scan.cutTail(cut);
-            if (cutAtStart > 0) {
+            truncatedAtStart = scan.truncateTail(tailStart);
+            if (truncatedAtStart > 0) {
                 LOG.warn(
                         "journal: cut {} bytes behind position {} that no sync had covered (or that were left there by an earlier use of the file)",
-                        cutAtStart,
-                        cut);
+                        truncatedAtStart,
+                        tailStart);
             }
-            new UnsyncedRecords(segments, segmentBytes, cut).writeAgain(scan.durableBelow());
-            end = cut;
+            new UnsyncedTailRewriter(segments, segmentBytes, tailStart).rewrite(scan.durableBelow());
+            end = tailStart;
         }
-        if (!disk.exists(JournalFiles.BEGUN)) {
-            disk.open(JournalFiles.BEGUN, true).close();
+        if (!disk.exists(JournalFiles.INITIALIZED_MARKER)) {
+            disk.open(JournalFiles.INITIALIZED_MARKER, true).close();
             disk.syncDirectory(Segment.DIRECTORY);
         }
-        wantedOldest = segments.firstKey();
-        declaredOldest = wantedOldest;
+        oldestNeededSegment = segments.firstKey();
+        declaredOldestSegment = oldestNeededSegment;
         written = end;
         stagedAt = end;
         for (Segment segment : segments.values()) {
@@ -159,53 +159,53 @@ public final class SegmentedJournal implements Journal {
         }
         synced = end;
         open = true;
-        spares.grew(0);
-        spares.prepare();
+        spares.onJournalGrowth(0);
+        spares.preallocate();
     }
 
     @Override
-    public long neededFrom(int group) {
-        return lowest.getOrDefault(group, end);
+    public long firstNeededPosition(int group) {
+        return firstNeededByGroup.getOrDefault(group, end);
     }
 
     @Override
-    public void replay(int group, long from, long to, Replay replay) throws IOException {
+    public void replay(int group, long from, long to, ReplayHandler replay) throws IOException {
         scan(from, to, header -> header.group() == group, replay);
     }
 
     @Override
-    public void replay(long to, Replay replay) throws IOException {
+    public void replay(long to, ReplayHandler replay) throws IOException {
         scan(0, to, header -> true, replay);
     }
 
-    private void scan(long from, long to, Predicate<Header> wanted, Replay replay)
+    private void scan(long from, long to, Predicate<Header> filter, ReplayHandler replay)
             throws IOException {
         Check.that(to <= synced, "replay up to %d, synced up to %d", to, synced);
         for (Segment segment :
                 segments.tailMap(from / segmentBytes, true)
                         .headMap(to / segmentBytes, true)
                         .values()) {
-            GroupScan scan = new GroupScan(segment, segmentBytes, wanted, to);
-            long behind = scan.run(replay);
-            if (behind >= 0) {
-                throw JournalFiles.damaged(
-                        disk, segment.name(), (int) (behind % segmentBytes), behind, to);
+            GroupRecordScan scan = new GroupRecordScan(segment, segmentBytes, filter, to);
+            long endPosition = scan.run(replay);
+            if (endPosition >= 0) {
+                throw JournalFiles.corruptSegment(
+                        disk, segment.name(), (int) (endPosition % segmentBytes), endPosition, to);
             }
         }
     }
 
-    private void note(Header header, long recordEnd) {
+    private void track(Header header, long recordEnd) {
         records++;
-        if (isOfGroup(header.type())) {
-            lowest.putIfAbsent(
+        if (isGroupRecord(header.type())) {
+            firstNeededByGroup.putIfAbsent(
                     header.group(), recordEnd - RecordFormat.recordBytes(header.payloadBytes()));
-            last.put(header.group(), recordEnd);
+            lastEndByGroup.put(header.group(), recordEnd);
         }
     }
 
-    static boolean passedOver(Replay replay, Header header, long recordEnd, ByteBuffer payload) {
-        return isOfGroup(header.type())
-                && replay.damaged(
+    static boolean skipCorrupt(ReplayHandler replay, Header header, long recordEnd, ByteBuffer payload) {
+        return isGroupRecord(header.type())
+                && replay.onCorruptRecord(
                         header.type(),
                         header.group(),
                         header.baseOffset(),
@@ -215,7 +215,7 @@ public final class SegmentedJournal implements Journal {
                         payload);
     }
 
-    static boolean isOfGroup(RecordType type) {
+    static boolean isGroupRecord(RecordType type) {
         return switch (type) {
             case BATCH, TRUNCATE, START_AT, RESET_TO_SNAPSHOT, ELECTION_STATE, BODIES -> true;
             case SYNC_MARK, CLEAN_STOP, SEGMENT_END -> false;
@@ -223,9 +223,9 @@ public final class SegmentedJournal implements Journal {
     }
 
     /// Starts a segment and returns the position of its first record.
-    private long begin(long sequence) throws IOException {
-        segments.put(sequence, spares.begin(sequence, platform.random().nextLong()));
-        return sequence * segmentBytes + Segment.BLOCK_BYTES;
+    private long startSegment(long sequence) throws IOException {
+        segments.put(sequence, spares.startSegment(sequence, platform.random().nextLong()));
+        return sequence * segmentBytes + Segment.FILE_HEADER_BYTES;
     }
 
     @Override
@@ -238,45 +238,45 @@ public final class SegmentedJournal implements Journal {
             ByteBuffer payload,
             boolean fromReserve) {
         Check.that(open, "append to a journal that is not open");
-        refuseIfFailed();
+        throwIfFailed();
         int bytes = RecordFormat.recordBytes(payload.remaining());
-        int most = segmentBytes - Segment.BLOCK_BYTES - 2 * RecordFormat.HEADER_BYTES - Long.BYTES;
+        int maxRecordBytes = segmentBytes - Segment.FILE_HEADER_BYTES - 2 * RecordFormat.HEADER_BYTES - Long.BYTES;
         Check.that(
-                bytes <= most,
+                bytes <= maxRecordBytes,
                 "a record of %d bytes, segments of %d take %d",
                 bytes,
                 segmentBytes,
-                most);
-        if (!fromReserve && spares.full()) {
+                maxRecordBytes);
+        if (!fromReserve && spares.isFull()) {
             throw new JournalFullException(
                     "the disk has less free space than the watermark of "
                             + spares.watermarkBytes()
                             + " bytes (disk.watermark-bytes): only what frees space is taken");
         }
         try {
-            if (!fits(bytes + RecordFormat.HEADER_BYTES) && !spares.canBegin()) {
+            if (!fits(bytes + RecordFormat.HEADER_BYTES) && !spares.canStartSegment()) {
                 throw new JournalFullException(
                         "the disk has no room for another segment of " + segmentBytes + " bytes");
             }
-            if (!blockOpen) {
-                openBlock();
+            if (!commitBlockOpen) {
+                openCommitBlock();
             }
-            lowest.putIfAbsent(group, end);
+            firstNeededByGroup.putIfAbsent(group, end);
             long recordEnd = write(type, group, baseOffset, lastOffset, epoch, payload);
-            last.put(group, recordEnd);
+            lastEndByGroup.put(group, recordEnd);
             return recordEnd;
         } catch (IOException e) {
             throw fail("write to", e);
         }
     }
 
-    private void openBlock() throws IOException {
-        blockOpen = true;
+    private void openCommitBlock() throws IOException {
+        commitBlockOpen = true;
         recycle();
-        boolean declares = wantedOldest > declaredOldest && declaredAt <= synced;
-        write(RecordType.SYNC_MARK, 0, synced, wantedOldest, 0, NO_PAYLOAD.duplicate());
+        boolean declares = oldestNeededSegment > declaredOldestSegment && declaredAt <= synced;
+        write(RecordType.SYNC_MARK, 0, synced, oldestNeededSegment, 0, NO_PAYLOAD.duplicate());
         if (declares) {
-            declaredOldest = wantedOldest;
+            declaredOldestSegment = oldestNeededSegment;
             declaredAt = end;
         }
     }
@@ -289,7 +289,7 @@ public final class SegmentedJournal implements Journal {
     /// Closes the segment. Its successor is durable before, so that a closed segment without one is known for damage.
     private void roll() throws IOException {
         long sequence = end / segmentBytes;
-        long next = begin(sequence + 1);
+        long next = startSegment(sequence + 1);
         stage(RecordType.SEGMENT_END, 0, 0, 0, 0, NO_PAYLOAD.duplicate(), sequence);
         writeStaged();
         end = next;
@@ -364,22 +364,22 @@ public final class SegmentedJournal implements Journal {
     }
 
     private void write(ByteBuffer records) throws IOException {
-        fillPage(records);
+        padToPage(records);
         segment(stagedAt / segmentBytes).file().write(records.flip(), stagedAt % segmentBytes);
         stagedAt = end;
         written = end;
     }
 
     /// Zeros up to the end of the last page. A file that served before is not in memory any more: who writes a part of a page waits until the disk has read the rest.
-    private void fillPage(ByteBuffer records) {
-        long behind = stagedAt + records.position();
-        if (behind > wholeBelow) {
-            long pageEnd = (behind + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+    private void padToPage(ByteBuffer records) {
+        long endPosition = stagedAt + records.position();
+        if (endPosition > pagesWrittenBelow) {
+            long pageEnd = (endPosition + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
             long segmentEnd = (stagedAt / segmentBytes + 1) * segmentBytes;
-            int zeros = (int) (Math.min(pageEnd, segmentEnd) - behind);
+            int zeros = (int) (Math.min(pageEnd, segmentEnd) - endPosition);
             if (zeros <= records.remaining()) {
                 records.put(ZEROS, 0, zeros);
-                wholeBelow = behind + zeros;
+                pagesWrittenBelow = endPosition + zeros;
             }
         }
     }
@@ -390,13 +390,13 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public void flush() {
-        if (stagedAt == end && !blockOpen) {
+        if (stagedAt == end && !commitBlockOpen) {
             return;
         }
-        refuseIfFailed();
+        throwIfFailed();
         try {
             writeStaged();
-            blockOpen = false;
+            commitBlockOpen = false;
         } catch (IOException e) {
             throw fail("write to", e);
         }
@@ -404,7 +404,7 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public long sync() throws IOException {
-        refuseIfFailed();
+        throwIfFailed();
         long target = written;
         if (target == synced) {
             return target;
@@ -424,29 +424,29 @@ public final class SegmentedJournal implements Journal {
         synced = target;
         syncs++;
         syncNanos += platform.clock().nanoTime() - start;
-        if (spares.grew(grown)) {
-            Runnable beside = prepareDue;
-            if (beside == null || spares.isBehind()) {
-                spares.prepare();
+        if (spares.onJournalGrowth(grown)) {
+            Runnable listener = onPreallocationDue;
+            if (listener == null || spares.isBehind()) {
+                spares.preallocate();
             } else {
-                prepareAsked.set(true);
-                beside.run();
+                preallocationRequested.set(true);
+                listener.run();
             }
         }
         return target;
     }
 
     @Override
-    public void prepareBeside(Runnable due) {
-        prepareDue = due;
+    public void enableAsyncPreallocation(Runnable due) {
+        onPreallocationDue = due;
     }
 
     @Override
-    public void prepare() {
+    public void preallocate() {
         // Surplus files go while nobody writes, too: the next load would meet the work that they
         // are.
-        if (prepareAsked.getAndSet(false) || spares.hasSurplus()) {
-            spares.prepare();
+        if (preallocationRequested.getAndSet(false) || spares.hasSurplus()) {
+            spares.preallocate();
         }
     }
 
@@ -458,13 +458,13 @@ public final class SegmentedJournal implements Journal {
         Check.that(recordEnd <= written, "read of %d before it was written", recordEnd);
         Segment segment = segments.get(start / segmentBytes);
         if (segment == null) {
-            throw new DamagedJournalException(
+            throw new CorruptJournalException(
                     "journal: position " + start + " lies in a segment that is gone");
         }
-        ByteBuffer head = ByteBuffer.allocate(RecordFormat.HEADER_BYTES);
+        ByteBuffer headerBytes = ByteBuffer.allocate(RecordFormat.HEADER_BYTES);
         int at = (int) (start % segmentBytes);
-        segment.file().read(head, at);
-        Header header = RecordFormat.header(head.flip(), segment.salt(), segment.sequence(), at);
+        segment.file().read(headerBytes, at);
+        Header header = RecordFormat.readHeader(headerBytes.flip(), segment.salt(), segment.sequence(), at);
         int payloadAt = target.position();
         if (header != null && header.payloadBytes() == bytes) {
             segment.file().read(target, at + RecordFormat.HEADER_BYTES);
@@ -473,7 +473,7 @@ public final class SegmentedJournal implements Journal {
                 return;
             }
         }
-        throw new DamagedJournalException(
+        throw new CorruptJournalException(
                 "journal: "
                         + disk.describe(segment.name())
                         + " is damaged at bytes "
@@ -486,11 +486,11 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
-    public @Nullable Unchecked part(long recordEnd, int payloadBytes, int from, int bytes) {
+    public @Nullable UncheckedRange payloadRange(long recordEnd, int payloadBytes, int from, int bytes) {
         long start = recordEnd - RecordFormat.recordBytes(payloadBytes);
         Segment segment = segments.get(start / segmentBytes);
         long at = start % segmentBytes + RecordFormat.HEADER_BYTES + from;
-        return segment == null ? null : new SegmentPart(segments, segment, at, bytes);
+        return segment == null ? null : new SegmentRange(segments, segment, at, bytes);
     }
 
     @Override
@@ -498,14 +498,14 @@ public final class SegmentedJournal implements Journal {
         if (failed) {
             return;
         }
-        lowest.merge(released, position, Math::max);
+        firstNeededByGroup.merge(released, position, Math::max);
         long keep = Math.min(end, synced);
-        for (var group : lowest.entrySet()) {
+        for (var group : firstNeededByGroup.entrySet()) {
             boolean needsNothing =
-                    group.getValue() >= last.getOrDefault(group.getKey(), Long.MAX_VALUE);
+                    group.getValue() >= lastEndByGroup.getOrDefault(group.getKey(), Long.MAX_VALUE);
             keep = needsNothing ? keep : Math.min(keep, group.getValue());
         }
-        wantedOldest = Math.max(wantedOldest, keep / segmentBytes);
+        oldestNeededSegment = Math.max(oldestNeededSegment, keep / segmentBytes);
         try {
             recycle();
         } catch (IOException e) {
@@ -514,14 +514,14 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
-    public void keepSegments(boolean keep) {
-        kept = keep;
+    public void retainSegments(boolean keep) {
+        retained = keep;
     }
 
     /// Recycles what the last durable mark does without.
     private void recycle() throws IOException {
-        while (!kept && declaredAt <= synced && segments.firstKey() < declaredOldest) {
-            spares.give(segments.pollFirstEntry().getValue());
+        while (!retained && declaredAt <= synced && segments.firstKey() < declaredOldestSegment) {
+            spares.recycle(segments.pollFirstEntry().getValue());
         }
     }
 
@@ -536,13 +536,13 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
-    public boolean failed() {
+    public boolean hasFailed() {
         return failed;
     }
 
     @Override
-    public boolean full() {
-        return spares.full();
+    public boolean isFull() {
+        return spares.isFull();
     }
 
     @Override
@@ -556,26 +556,26 @@ public final class SegmentedJournal implements Journal {
                 records,
                 syncs,
                 syncNanos,
-                cutAtStart,
-                spares.full(),
+                truncatedAtStart,
+                spares.isFull(),
                 failed);
     }
 
-    private void refuseIfFailed() {
+    private void throwIfFailed() {
         if (failed) {
             throw new JournalFailedException(
                     "the journal takes no records after a failed write: restart the node", null);
         }
     }
 
-    private JournalFailedException fail(String what, IOException cause) {
+    private JournalFailedException fail(String operation, IOException cause) {
         failed = true;
         LOG.error(
                 "journal: could not {} {}: nothing is written any more by this process; mend the disk and restart the node",
-                what,
+                operation,
                 disk.describe(Segment.DIRECTORY),
                 cause);
-        return new JournalFailedException("could not " + what + " the journal", cause);
+        return new JournalFailedException("could not " + operation + " the journal", cause);
     }
 
     /// Ends in order: everything is synced and a mark says so. A failed journal only closes its files.
@@ -586,12 +586,12 @@ public final class SegmentedJournal implements Journal {
                 open = false;
                 flush();
                 sync();
-                if (fits(RecordFormat.HEADER_BYTES) || spares.canBegin()) {
+                if (fits(RecordFormat.HEADER_BYTES) || spares.canStartSegment()) {
                     write(
                             RecordType.CLEAN_STOP,
                             0,
                             synced,
-                            wantedOldest,
+                            oldestNeededSegment,
                             0,
                             NO_PAYLOAD.duplicate());
                     writeStaged();

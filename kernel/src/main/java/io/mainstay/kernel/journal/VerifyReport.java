@@ -20,22 +20,22 @@ public record VerifyReport(
         boolean cleanStop,
         long records,
         long tailBytes,
-        List<Damage> damages,
+        List<Corruption> corruptions,
         List<GroupCount> groups) {
 
     public VerifyReport {
-        damages = List.copyOf(damages);
+        corruptions = List.copyOf(corruptions);
         groups = List.copyOf(groups);
     }
 
     /// Nothing durable is lost.
-    public boolean intact() {
-        return damages.isEmpty();
+    public boolean isIntact() {
+        return corruptions.isEmpty();
     }
 
     /// @param file where, for people; `from` and `to` are bytes in it
     /// @param position of `from` in the journal
-    public record Damage(String file, long position, long from, long to, String reason) {}
+    public record Corruption(String file, long position, long from, long to, String reason) {}
 
     /// @param bytes of records, headers and padding included
     public record GroupCount(int group, long records, long batches, long bytes, long lastOffset) {}

@@ -18,23 +18,23 @@ import java.nio.charset.StandardCharsets;
 /// @param code the number of a [CallKind] in a call, [#ANSWER] or [#REFUSAL] in what comes back: the body of a refusal is a sentence
 record CallFrame(long id, byte code, ByteBuffer body) {
 
-    static final byte ANSWER = 0;
-    static final byte REFUSAL = 1;
+    static final byte RESPONSE = 0;
+    static final byte REJECTION = 1;
     static final int HEADER_BYTES = 9;
 
-    private static final int MOST_CHARACTERS = 1_000;
+    private static final int MAX_REASON_CHARS = 1_000;
 
     /// @throws java.nio.BufferUnderflowException if it is cut short
     static CallFrame decode(ByteBuffer frame) {
         return new CallFrame(frame.getLong(), frame.get(), frame.slice());
     }
 
-    static CallFrame refusal(long id, String why) {
-        String told = why.substring(0, Math.min(MOST_CHARACTERS, why.length()));
-        return new CallFrame(id, REFUSAL, StandardCharsets.UTF_8.encode(told));
+    static CallFrame rejection(long id, String reason) {
+        String truncated = reason.substring(0, Math.min(MAX_REASON_CHARS, reason.length()));
+        return new CallFrame(id, REJECTION, StandardCharsets.UTF_8.encode(truncated));
     }
 
-    String text() {
+    String rejectionReason() {
         return StandardCharsets.UTF_8.decode(body).toString();
     }
 

@@ -5,7 +5,7 @@ public enum CallKind {
     /// Who is in the cluster, and who wants to be.
     CLUSTER(1),
     /// Soft state that only one node has, see [io.mainstay.kernel.question.Questions].
-    QUESTIONS(2),
+    RPC(2),
     /// Sessions of clients with queues that another node leads.
     QUEUES(3),
     /// What the snapshots of raft groups need beside their state, see [io.mainstay.kernel.group.BulkLink].

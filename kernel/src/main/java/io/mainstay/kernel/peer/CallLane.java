@@ -24,33 +24,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Calls over one lane. What is under way belongs to the event loop.
-final class CallLane implements PeerCalls, LaneEnd {
+final class CallLane implements PeerCalls, LaneHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallLane.class);
 
-    private final Lane lane;
+    private final PeerLane lane;
     private final TcpPeerLink link;
     private final EventLoop loop;
     private final PeerLimits limits;
     private final Map<Integer, Handler> handlers = new ConcurrentHashMap<>();
 
     /// By node and id: calls of this node that were not answered yet.
-    private final Map<Integer, Map<Long, Call>> asked = new HashMap<>();
+    private final Map<Integer, Map<Long, PendingCall>> pendingCalls = new HashMap<>();
 
     /// By node: how many of its calls are being answered here.
-    private final Map<Integer, Integer> answering = new HashMap<>();
+    private final Map<Integer, Integer> inFlightRequests = new HashMap<>();
 
     private long lastId;
 
-    CallLane(Lane lane, TcpPeerLink link, EventLoop loop, PeerLimits limits) {
+    CallLane(PeerLane lane, TcpPeerLink link, EventLoop loop, PeerLimits limits) {
         this.lane = lane;
         this.link = link;
         this.loop = loop;
         this.limits = limits;
     }
 
-    private record Call(
-            CompletableFuture<ByteBuffer> answer, ScheduledFuture<?> end, CallKind kind) {}
+    private record PendingCall(
+            CompletableFuture<ByteBuffer> dispatch, ScheduledFuture<?> fail, CallKind kind) {}
 
     @Override
     public String displayName(int node) {
@@ -66,65 +66,65 @@ final class CallLane implements PeerCalls, LaneEnd {
     @Override
     public CompletionStage<ByteBuffer> call(
             int node, CallKind kind, ByteBuffer request, Duration timeout) {
-        CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
+        CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
         if (request.remaining() > limits.callBytes()) {
-            answer.completeExceptionally(
+            response.completeExceptionally(
                     new PeerCallException(
-                            Reason.REFUSED,
+                            Reason.REJECTED,
                             "a call of %d bytes is too large, %d are allowed"
                                     .formatted(request.remaining(), limits.callBytes())));
-            return answer;
+            return response;
         }
         try {
-            loop.execute(() -> begin(node, kind, request, timeout, answer));
+            loop.execute(() -> sendRequest(node, kind, request, timeout, response));
         } catch (RejectedExecutionException stopped) {
-            answer.completeExceptionally(
+            response.completeExceptionally(
                     new PeerCallException(Reason.UNREACHABLE, "this node stops"));
         }
-        return answer;
+        return response;
     }
 
-    private void begin(
+    private void sendRequest(
             int node,
             CallKind kind,
             ByteBuffer request,
             Duration timeout,
-            CompletableFuture<ByteBuffer> answer) {
-        Map<Long, Call> its = asked.computeIfAbsent(node, id -> new HashMap<>());
-        if (its.size() >= limits.calls()) {
-            end(
-                    answer,
+            CompletableFuture<ByteBuffer> response) {
+        Map<Long, PendingCall> nodeCalls = pendingCalls.computeIfAbsent(node, id -> new HashMap<>());
+        if (nodeCalls.size() >= limits.maxPendingCalls()) {
+            fail(
+                    response,
                     Reason.UNREACHABLE,
                     "%d calls to %s wait already",
-                    its.size(),
+                    nodeCalls.size(),
                     link.displayName(node));
             return;
         }
         long id = ++lastId;
-        ScheduledFuture<?> late =
+        ScheduledFuture<?> timeoutTask =
                 loop.schedule(
-                        () -> late(node, id, timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
-        its.put(id, new Call(answer, late, kind));
+                        () -> onTimeout(node, id, timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        nodeCalls.put(id, new PendingCall(response, timeoutTask, kind));
         if (link.isSelf(node)) {
-            answer(node, id, (byte) kind.number(), request, frame -> answered(node, frame));
+            dispatch(node, id, (byte) kind.number(), request, frame -> onResponse(node, frame));
         } else if (!link.send(
                 lane, node, new CallFrame(id, (byte) kind.number(), request).encode())) {
-            its.remove(id);
-            late.cancel(false);
-            end(answer, Reason.UNREACHABLE, "%s cannot be reached", link.displayName(node));
+            nodeCalls.remove(id);
+            timeoutTask.cancel(false);
+            fail(response, Reason.UNREACHABLE, "%s cannot be reached", link.displayName(node));
         }
     }
 
-    private static void end(
-            CompletableFuture<ByteBuffer> answer, Reason reason, String message, Object... args) {
-        answer.completeExceptionally(new PeerCallException(reason, message.formatted(args)));
+    private static void fail(
+            CompletableFuture<ByteBuffer> response, Reason reason, String message, Object... args) {
+        response.completeExceptionally(new PeerCallException(reason, message.formatted(args)));
     }
 
-    private void late(int node, long id, Duration timeout) {
-        Call call = forget(node, id);
+    private void onTimeout(int node, long id, Duration timeout) {
+        PendingCall call = removePending(node, id);
         if (call != null) {
-            end(
-                    call.answer,
+            fail(
+                    call.dispatch,
                     Reason.UNKNOWN,
                     "%s did not answer %s within %d ms",
                     link.displayName(node),
@@ -133,37 +133,37 @@ final class CallLane implements PeerCalls, LaneEnd {
         }
     }
 
-    private @Nullable Call forget(int node, long id) {
-        Map<Long, Call> its = asked.get(node);
-        return its == null ? null : its.remove(id);
+    private @Nullable PendingCall removePending(int node, long id) {
+        Map<Long, PendingCall> nodeCalls = pendingCalls.get(node);
+        return nodeCalls == null ? null : nodeCalls.remove(id);
     }
 
     @Override
-    public void answered(int node, ByteBuffer frame) {
-        answered(node, CallFrame.decode(frame));
+    public void onResponse(int node, ByteBuffer frame) {
+        onResponse(node, CallFrame.decode(frame));
     }
 
-    private void answered(int node, CallFrame frame) {
-        Call call = forget(node, frame.id());
+    private void onResponse(int node, CallFrame frame) {
+        PendingCall call = removePending(node, frame.id());
         if (call == null) {
             return;
         }
-        call.end.cancel(false);
-        if (frame.code() == CallFrame.ANSWER) {
-            call.answer.complete(frame.body());
+        call.fail.cancel(false);
+        if (frame.code() == CallFrame.RESPONSE) {
+            call.dispatch.complete(frame.body());
         } else {
-            end(call.answer, Reason.REFUSED, "%s: %s", link.displayName(node), frame.text());
+            fail(call.dispatch, Reason.REJECTED, "%s: %s", link.displayName(node), frame.rejectionReason());
         }
     }
 
     @Override
-    public void ended(int node) {
-        Map<Long, Call> its = asked.remove(node);
-        if (its != null) {
-            for (Call call : List.copyOf(its.values())) {
-                call.end.cancel(false);
-                end(
-                        call.answer,
+    public void onDisconnected(int node) {
+        Map<Long, PendingCall> nodeCalls = pendingCalls.remove(node);
+        if (nodeCalls != null) {
+            for (PendingCall call : List.copyOf(nodeCalls.values())) {
+                call.fail.cancel(false);
+                fail(
+                        call.dispatch,
                         Reason.UNKNOWN,
                         "the connection to %s ended",
                         link.displayName(node));
@@ -172,66 +172,66 @@ final class CallLane implements PeerCalls, LaneEnd {
     }
 
     @Override
-    public void asked(int node, ByteBuffer question, Channel back) {
-        CallFrame call = CallFrame.decode(question);
-        answer(
+    public void onRequest(int node, ByteBuffer request, Channel replyTo) {
+        CallFrame call = CallFrame.decode(request);
+        dispatch(
                 node,
                 call.id(),
                 call.code(),
                 call.body(),
-                frame -> back.writeAndFlush(frame.encode(), back.voidPromise()));
+                frame -> replyTo.writeAndFlush(frame.encode(), replyTo.voidPromise()));
     }
 
-    private void answer(
-            int node, long id, byte kind, ByteBuffer request, Consumer<CallFrame> back) {
+    private void dispatch(
+            int node, long id, byte kind, ByteBuffer request, Consumer<CallFrame> replyTo) {
         Handler handler = handlers.get((int) kind);
         if (handler == null) {
-            back.accept(CallFrame.refusal(id, "nobody answers calls of kind " + kind));
+            replyTo.accept(CallFrame.rejection(id, "nobody answers calls of kind " + kind));
             return;
         }
-        if (answering.getOrDefault(node, 0) >= limits.calls()) {
-            back.accept(CallFrame.refusal(id, "too many calls are under way"));
+        if (inFlightRequests.getOrDefault(node, 0) >= limits.maxPendingCalls()) {
+            replyTo.accept(CallFrame.rejection(id, "too many calls are under way"));
             return;
         }
-        answering.merge(node, 1, Integer::sum);
-        called(handler, node, request)
+        inFlightRequests.merge(node, 1, Integer::sum);
+        invokeHandler(handler, node, request)
                 .whenComplete(
-                        (answer, refusal) -> {
-                            CallFrame frame = frame(id, answer, refusal);
+                        (response, rejection) -> {
+                            CallFrame frame = responseFrame(id, response, rejection);
                             if (loop.inEventLoop()) {
-                                done(node, frame, back);
+                                respond(node, frame, replyTo);
                             } else if (!loop.isShuttingDown()) {
-                                loop.execute(() -> done(node, frame, back));
+                                loop.execute(() -> respond(node, frame, replyTo));
                             }
                         });
     }
 
-    private static CompletionStage<ByteBuffer> called(
+    private static CompletionStage<ByteBuffer> invokeHandler(
             Handler handler, int node, ByteBuffer request) {
         try {
-            return handler.called(node, request);
-        } catch (RuntimeException refusal) {
-            return CompletableFuture.failedFuture(refusal);
+            return handler.onCall(node, request);
+        } catch (RuntimeException rejection) {
+            return CompletableFuture.failedFuture(rejection);
         }
     }
 
-    private CallFrame frame(long id, @Nullable ByteBuffer answer, @Nullable Throwable refusal) {
-        if (answer == null) {
+    private CallFrame responseFrame(long id, @Nullable ByteBuffer response, @Nullable Throwable rejection) {
+        if (response == null) {
             Throwable cause =
-                    refusal instanceof CompletionException && refusal.getCause() != null
-                            ? refusal.getCause()
-                            : refusal;
+                    rejection instanceof CompletionException && rejection.getCause() != null
+                            ? rejection.getCause()
+                            : rejection;
             LOG.debug("A call is refused", cause);
-            return CallFrame.refusal(
+            return CallFrame.rejection(
                     id, cause == null ? "no answer" : String.valueOf(cause.getMessage()));
         }
-        return answer.remaining() > limits.callBytes()
-                ? CallFrame.refusal(id, "the answer has " + answer.remaining() + " bytes")
-                : new CallFrame(id, CallFrame.ANSWER, answer);
+        return response.remaining() > limits.callBytes()
+                ? CallFrame.rejection(id, "the answer has " + response.remaining() + " bytes")
+                : new CallFrame(id, CallFrame.RESPONSE, response);
     }
 
-    private void done(int node, CallFrame frame, Consumer<CallFrame> back) {
-        answering.merge(node, -1, Integer::sum);
-        back.accept(frame);
+    private void respond(int node, CallFrame frame, Consumer<CallFrame> replyTo) {
+        inFlightRequests.merge(node, -1, Integer::sum);
+        replyTo.accept(frame);
     }
 }

@@ -12,7 +12,7 @@ public final class PeerCallException extends IOException {
         /// It did not reach the node.
         UNREACHABLE,
         /// The node refused it: the message says why.
-        REFUSED,
+        REJECTED,
         /// Nobody knows: the connection ended, or the time was over.
         UNKNOWN
     }

@@ -23,7 +23,7 @@ public interface PeerCalls {
         ///
         /// @param request the handler's to keep
         /// @return the answer, at most a megabyte. An exception, thrown here or later, refuses the call with its message
-        CompletionStage<ByteBuffer> called(int node, ByteBuffer request);
+        CompletionStage<ByteBuffer> onCall(int node, ByteBuffer request);
     }
 
     /// Returns how logs and messages refer to a node.

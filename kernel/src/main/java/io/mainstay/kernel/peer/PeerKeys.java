@@ -41,11 +41,11 @@ public record PeerKeys(
     }
 
     /// The same keys, where others are trusted.
-    public PeerKeys trusting(List<X509Certificate> more) {
-        return new PeerKeys(certificate, key, authority, more);
+    public PeerKeys withOtherCas(List<X509Certificate> otherCas) {
+        return new PeerKeys(certificate, key, authority, otherCas);
     }
 
-    X509Certificate[] trusted() {
+    X509Certificate[] trustedCas() {
         List<X509Certificate> all = new ArrayList<>(List.of(authority));
         all.addAll(others);
         return all.toArray(X509Certificate[]::new);
@@ -53,9 +53,9 @@ public record PeerKeys(
 
     private static final String FILE = "peer.pem";
     private static final int MAX_BYTES = 64 << 10;
-    private static final int URI = 6;
-    private static final int LINE = 64;
-    private static final Pattern BLOCK =
+    private static final int SAN_TYPE_URI = 6;
+    private static final int PEM_LINE_LENGTH = 64;
+    private static final Pattern PEM_BLOCK =
             Pattern.compile("-----BEGIN ([A-Z ]+)-----([A-Za-z0-9+/=\\s]+)-----END \\1-----");
 
     /// The name of a node in its certificate: a URI among its alternative names.
@@ -64,10 +64,10 @@ public record PeerKeys(
     }
 
     /// Whether the certificate is that node's.
-    static boolean names(X509Certificate certificate, String cluster, int node) {
+    static boolean isIssuedTo(X509Certificate certificate, String cluster, int node) {
         try {
             var names = certificate.getSubjectAlternativeNames();
-            return names != null && names.contains(List.of(URI, nameOf(cluster, node)));
+            return names != null && names.contains(List.of(SAN_TYPE_URI, nameOf(cluster, node)));
         } catch (GeneralSecurityException unreadable) {
             return false;
         }
@@ -75,20 +75,20 @@ public record PeerKeys(
 
     /// Keeps them in the data directory, in one step.
     public void write(Disk disk) throws IOException {
-        String unfinished = FILE + ".tmp";
-        try (Disk.File file = disk.open(unfinished, true)) {
+        String tempFile = FILE + ".tmp";
+        try (Disk.File file = disk.open(tempFile, true)) {
             file.truncate(0);
-            StringBuilder text = new StringBuilder(block("PRIVATE KEY", key.getEncoded()));
-            text.append(block("CERTIFICATE", certificate.getEncoded()));
-            for (X509Certificate each : trusted()) {
-                text.append(block("CERTIFICATE", each.getEncoded()));
+            StringBuilder text = new StringBuilder(pemBlock("PRIVATE KEY", key.getEncoded()));
+            text.append(pemBlock("CERTIFICATE", certificate.getEncoded()));
+            for (X509Certificate each : trustedCas()) {
+                text.append(pemBlock("CERTIFICATE", each.getEncoded()));
             }
             file.write(StandardCharsets.US_ASCII.encode(text.toString()), 0);
             file.sync();
         } catch (GeneralSecurityException e) {
             throw new IOException("the certificate of this node cannot be written", e);
         }
-        disk.rename(unfinished, FILE);
+        disk.rename(tempFile, FILE);
         disk.syncDirectory("");
     }
 
@@ -99,12 +99,12 @@ public record PeerKeys(
         }
     }
 
-    private static String block(String what, byte[] bytes) {
+    private static String pemBlock(String label, byte[] bytes) {
         return "-----BEGIN %s-----%n%s%n-----END %s-----%n"
                 .formatted(
-                        what,
-                        Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(bytes),
-                        what);
+                        label,
+                        Base64.getMimeEncoder(PEM_LINE_LENGTH, new byte[] {'\n'}).encodeToString(bytes),
+                        label);
     }
 
     /// Null if the directory has none: its node has never been in a cluster with others.
@@ -118,13 +118,13 @@ public record PeerKeys(
         try (Disk.File file = disk.open(FILE, false)) {
             file.read(bytes, 0);
         }
-        Matcher blocks = BLOCK.matcher(StandardCharsets.US_ASCII.decode(bytes.flip()));
+        Matcher blocks = PEM_BLOCK.matcher(StandardCharsets.US_ASCII.decode(bytes.flip()));
         try {
             PrivateKey key =
                     KeyFactory.getInstance("EC")
-                            .generatePrivate(new PKCS8EncodedKeySpec(next(blocks)));
-            X509Certificate own = certificate(next(blocks));
-            X509Certificate authority = certificate(next(blocks));
+                            .generatePrivate(new PKCS8EncodedKeySpec(nextPemBlock(blocks)));
+            X509Certificate own = certificate(nextPemBlock(blocks));
+            X509Certificate authority = certificate(nextPemBlock(blocks));
             List<X509Certificate> others = new ArrayList<>();
             while (blocks.find()) {
                 others.add(certificate(Base64.getMimeDecoder().decode(blocks.group(2))));
@@ -135,7 +135,7 @@ public record PeerKeys(
         }
     }
 
-    private static byte[] next(Matcher blocks) {
+    private static byte[] nextPemBlock(Matcher blocks) {
         if (!blocks.find()) {
             throw new IllegalArgumentException("a key or a certificate is missing");
         }

@@ -18,19 +18,19 @@ record PeerLimits(
         int frameBytes,
         int queueBytes,
         int callBytes,
-        int calls,
-        int connections,
-        Duration hello,
-        Duration firstWait,
-        Duration longestWait,
-        Duration quiet,
-        Duration silence) {
+        int maxPendingCalls,
+        int maxConnections,
+        Duration handshakeTimeout,
+        Duration initialBackoff,
+        Duration maxBackoff,
+        Duration heartbeatInterval,
+        Duration idleTimeout) {
 
     static final PeerLimits DEFAULT =
             new PeerLimits(
                     16 << 20,
                     32 << 20,
-                    BulkLink.ANSWER_BYTES,
+                    BulkLink.MAX_RESPONSE_BYTES,
                     1_024,
                     128,
                     Duration.ofSeconds(10),

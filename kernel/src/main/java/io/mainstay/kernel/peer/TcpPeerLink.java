@@ -2,7 +2,7 @@ package io.mainstay.kernel.peer;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.BulkLink;
-import io.mainstay.kernel.group.Carrier;
+import io.mainstay.kernel.group.IoPoller;
 import io.mainstay.kernel.group.MessageVersions;
 import io.mainstay.kernel.group.PeerLink;
 import io.mainstay.platform.Threads;
@@ -47,84 +47,84 @@ import java.util.concurrent.TimeUnit;
 public final class TcpPeerLink implements PeerLink, AutoCloseable {
 
     /// Who calls closes a silent connection first, and gives signs of life until then.
-    private static final int IDLE = 3;
+    private static final int INBOUND_IDLE_FACTOR = 3;
 
     private final Threads threads;
-    private final Names names;
+    private final HostResolver resolver;
     private final PeerLimits limits;
     private final EventLoopGroup loops;
     private final EventLoop loop;
-    private final RaftLoop raftLoop;
+    private final RaftEventLoop raftLoop;
     private final ChannelGroup incoming;
-    private final RefusedCallers refused;
-    private final RaftLane raft = new RaftLane();
+    private final RejectedConnectionLog rejectionLog;
+    private final RaftLaneHandler raft = new RaftLaneHandler();
     private final CallLane calls;
     private final CallLane files;
     private final CallLane joins;
-    private final PacedBulk bulk;
+    private final ThrottledBulkLink bulk;
 
     /// The connection on which the raft groups of each node ask.
-    private final Map<Integer, Channel> asking = new ConcurrentHashMap<>();
+    private final Map<Integer, Channel> raftReplyChannels = new ConcurrentHashMap<>();
 
     private volatile Map<Integer, Peer> peers = Map.of();
     private volatile Map<Integer, String> nodeNames = Map.of();
     private volatile List<Integer> peerIds = List.of();
-    private volatile @Nullable Security security;
+    private volatile @Nullable PeerTls tls;
     private volatile @Nullable Self self;
     private @Nullable Channel listening;
 
     private record Self(int node, String cluster) {}
 
     /// Where a node is, and the connections to it.
-    private record Peer(InetSocketAddress address, Map<Lane, OutgoingPeer> lanes) {
+    private record Peer(InetSocketAddress address, Map<PeerLane, OutboundPeerConnection> lanes) {
 
-        OutgoingPeer lane(Lane lane) {
+        OutboundPeerConnection lane(PeerLane lane) {
             return Check.present(lanes.get(lane), "lane %s", lane);
         }
     }
 
     public TcpPeerLink(Threads threads) {
-        this(threads, Names.SYSTEM, PeerLimits.DEFAULT);
+        this(threads, HostResolver.SYSTEM, PeerLimits.DEFAULT);
     }
 
-    TcpPeerLink(Threads threads, Names names, PeerLimits limits) {
+    TcpPeerLink(Threads threads, HostResolver resolver, PeerLimits limits) {
         this.threads = threads;
-        this.names = names;
+        this.resolver = resolver;
         this.limits = limits;
         this.loops =
                 new MultiThreadIoEventLoopGroup(
                         1,
                         (Executor) body -> threads.start("mainstay-peer", body),
-                        Transport.events());
+                        PeerTransport.ioHandlerFactory());
         this.loop = loops.next();
-        this.raftLoop = new RaftLoop(threads);
+        this.raftLoop = new RaftEventLoop(threads);
         this.incoming = new DefaultChannelGroup(loop);
-        this.refused = new RefusedCallers(loop);
-        this.calls = new CallLane(Lane.CALLS, this, loop, limits);
-        this.files = new CallLane(Lane.FILES, this, loop, limits);
-        this.joins = new CallLane(Lane.JOIN, this, loop, limits);
-        this.bulk = new PacedBulk(files, loop);
+        this.rejectionLog = new RejectedConnectionLog(loop);
+        this.calls = new CallLane(PeerLane.CALLS, this, loop, limits);
+        this.files = new CallLane(PeerLane.FILES, this, loop, limits);
+        this.joins = new CallLane(PeerLane.JOIN, this, loop, limits);
+        this.bulk = new ThrottledBulkLink(files, loop);
     }
 
     /// Connections that are made from now on are encrypted, and both sides prove who they are. Called again with a renewed certificate.
     ///
     /// @throws IOException if key or certificate cannot be used
-    public void secure(PeerKeys keys) throws IOException {
-        security = new Security(keys);
+    public void enableTls(PeerKeys keys) throws IOException {
+        tls = new PeerTls(keys);
     }
 
     /// Who this node is: nobody is let in before.
     @Override
-    public void begin(int node, String cluster, Receiver receiver) {
+    public void start(int node, String cluster, Receiver receiver) {
         raft.receiver = receiver;
         synchronized (this) {
             self = new Self(node, cluster);
-            peers.values().forEach(this::call);
+            peers.values().forEach(this::startConnections);
         }
     }
 
-    private void call(Peer peer) {
-        peer.lanes.values().forEach(OutgoingPeer::begin);
+    private void startConnections(Peer peer) {
+        peer.lanes.values().forEach(OutboundPeerConnection::start);
     }
 
     /// Listens, and no more where it did before.
@@ -133,13 +133,13 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     /// @return where others find this node
     /// @throws IOException if the port is taken; it goes on to listen where it did
     public synchronized InetSocketAddress listen(InetSocketAddress bind) throws IOException {
-        if (security == null && (bind.isUnresolved() || !bind.getAddress().isLoopbackAddress())) {
+        if (tls == null && (bind.isUnresolved() || !bind.getAddress().isLoopbackAddress())) {
             throw new IOException(
                     "nodes that do not prove who they are can be linked over loopback only, not over "
                             + bind);
         }
         var bound =
-                Transport.listener(limits.silence())
+                PeerTransport.serverBootstrap(limits.idleTimeout())
                         .group(loops)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
@@ -169,23 +169,23 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     private void accept(Channel channel) {
-        if (incoming.size() >= limits.connections()) {
+        if (incoming.size() >= limits.maxConnections()) {
             channel.close();
             return;
         }
         incoming.add(channel);
-        channel.pipeline().addLast(silence());
-        Security secured = security;
-        if (secured != null) {
-            channel.pipeline().addLast(secured.called(channel, limits));
+        channel.pipeline().addLast(idleHandler());
+        PeerTls currentTls = tls;
+        if (currentTls != null) {
+            channel.pipeline().addLast(currentTls.serverHandler(channel, limits));
         }
-        Framing.begin(channel.pipeline());
-        channel.pipeline().addLast(new IncomingPeer(this, limits, refused));
+        PeerFraming.install(channel.pipeline());
+        channel.pipeline().addLast(new InboundPeerConnection(this, limits, rejectionLog));
     }
 
-    private IdleStateHandler silence() {
+    private IdleStateHandler idleHandler() {
         return new IdleStateHandler(
-                IDLE * limits.silence().toMillis(), 0, 0, TimeUnit.MILLISECONDS);
+                INBOUND_IDLE_FACTOR * limits.idleTimeout().toMillis(), 0, 0, TimeUnit.MILLISECONDS);
     }
 
     /// Says who the other nodes are and where; connections to them are opened, once this node [knows][#begin] who it is, and kept open. May be called again at any time with all of them: who is
@@ -199,26 +199,26 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
                 (id, address) -> {
                     Peer known = before.get(id);
                     boolean same = known != null && known.address.equals(address);
-                    after.put(id, same ? known : peer(id, address));
+                    after.put(id, same ? known : newPeer(id, address));
                 });
         peers = after;
         peerIds = List.copyOf(after.keySet());
         before.forEach(
                 (id, peer) -> {
                     if (after.get(id) != peer) {
-                        peer.lanes.values().forEach(OutgoingPeer::close);
+                        peer.lanes.values().forEach(OutboundPeerConnection::close);
                     }
                 });
         after.forEach(
                 (id, peer) -> {
                     if (before.get(id) != peer && self != null) {
-                        call(peer);
+                        startConnections(peer);
                     }
                 });
         for (Channel channel : incoming) {
-            ChannelHandlerContext context = channel.pipeline().context(IncomingPeer.class);
+            ChannelHandlerContext context = channel.pipeline().context(InboundPeerConnection.class);
             if (context != null) {
-                ((IncomingPeer) context.handler()).recheck(context);
+                ((InboundPeerConnection) context.handler()).recheck(context);
             }
         }
     }
@@ -230,26 +230,26 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
 
     @Override
     public String displayName(int node) {
-        return NodeNames.display(nodeNames, node);
+        return NodeDisplayNames.display(nodeNames, node);
     }
 
-    private Peer peer(int id, InetSocketAddress address) {
-        Map<Lane, OutgoingPeer> lanes = new EnumMap<>(Lane.class);
-        for (Lane lane : Lane.BETWEEN_NODES) {
+    private Peer newPeer(int id, InetSocketAddress address) {
+        Map<PeerLane, OutboundPeerConnection> lanes = new EnumMap<>(PeerLane.class);
+        for (PeerLane lane : PeerLane.MEMBER_LANES) {
             lanes.put(
                     lane,
-                    new OutgoingPeer(
+                    new OutboundPeerConnection(
                             lane,
                             id,
                             () -> displayName(id),
                             address,
                             to -> hello(lane, to),
-                            lane == Lane.RAFT ? raftLoop.events() : loop,
-                            () -> security,
+                            lane == PeerLane.RAFT ? raftLoop.eventLoop() : loop,
+                            () -> tls,
                             threads,
-                            names,
+                            resolver,
                             limits,
-                            end(lane)));
+                            laneHandler(lane)));
         }
         return new Peer(address, lanes);
     }
@@ -270,21 +270,21 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     /// The most that comes of copies of queues, from all nodes together. Any thread.
-    public void limitCopies(long bytesPerSecond) {
-        bulk.limit(bytesPerSecond);
+    public void limitReplicaTransfers(long bytesPerSecond) {
+        bulk.setRateLimit(bytesPerSecond);
     }
 
     /// Calls of those who have no certificate yet, see [JoinCall]: to be served only.
-    public PeerCalls joins() {
+    public PeerCalls joinCalls() {
         return joins;
     }
 
-    Hello hello(Lane lane, int to) {
-        if (lane == Lane.JOIN) {
-            return new Hello(lane, Hello.NOBODY, to, "");
+    PeerHello hello(PeerLane lane, int to) {
+        if (lane == PeerLane.JOIN) {
+            return new PeerHello(lane, PeerHello.NO_NODE, to, "");
         }
         Self own = Check.present(self, "the link does not know its node yet");
-        return new Hello(lane, own.node, to, own.cluster);
+        return new PeerHello(lane, own.node, to, own.cluster);
     }
 
     boolean isSelf(int node) {
@@ -292,7 +292,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         return own != null && own.node == node;
     }
 
-    LaneEnd end(Lane lane) {
+    LaneHandler laneHandler(PeerLane lane) {
         return switch (lane) {
             case RAFT -> raft;
             case CALLS -> calls;
@@ -302,7 +302,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     /// Takes the buffer. False if the node is away.
-    boolean send(Lane lane, int node, ByteBuf frame) {
+    boolean send(PeerLane lane, int node, ByteBuf frame) {
         Peer peer = peers.get(node);
         if (peer == null) {
             frame.release();
@@ -312,9 +312,9 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     @Override
-    public boolean ask(int node, ByteBuffer frame) {
+    public boolean sendRequest(int node, ByteBuffer frame) {
         return frame.remaining() <= limits.frameBytes()
-                && send(Lane.RAFT, node, Unpooled.wrappedBuffer(frame));
+                && send(PeerLane.RAFT, node, Unpooled.wrappedBuffer(frame));
     }
 
     @Override
@@ -325,40 +325,40 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     /// Whether calls reach that node, as far as is known. It is for people and for choices that may be wrong.
     public boolean isConnected(int node) {
         Peer peer = peers.get(node);
-        return isSelf(node) || peer != null && peer.lane(Lane.CALLS).reads() != null;
+        return isSelf(node) || peer != null && peer.lane(PeerLane.CALLS).reads() != null;
     }
 
     /// Whether that node is there and refuses to talk to this one, as far as is known.
-    public boolean isTurnedAwayBy(int node) {
+    public boolean isRejectedBy(int node) {
         Peer peer = peers.get(node);
-        return peer != null && peer.lanes.values().stream().anyMatch(OutgoingPeer::isTurnedAway);
+        return peer != null && peer.lanes.values().stream().anyMatch(OutboundPeerConnection::isRejected);
     }
 
     @Override
-    public void answer(int node, ByteBuffer frame) {
-        Channel channel = asking.get(node);
+    public void sendResponse(int node, ByteBuffer frame) {
+        Channel channel = raftReplyChannels.get(node);
         if (channel != null && channel.isWritable()) {
             channel.writeAndFlush(Unpooled.wrappedBuffer(frame), channel.voidPromise());
         }
     }
 
     @Override
-    public @Nullable MessageVersions readBy(int node) {
+    public @Nullable MessageVersions versionsOf(int node) {
         Peer peer = peers.get(node);
-        return peer == null ? null : peer.lane(Lane.RAFT).reads();
+        return peer == null ? null : peer.lane(PeerLane.RAFT).reads();
     }
 
     /// Why that caller is refused, in a sentence; null if it is welcome.
-    @Nullable String objection(Hello caller, @Nullable Lane lane, Channel channel) {
-        if (!caller.isUnderstood()) {
+    @Nullable String rejectionReason(PeerHello caller, @Nullable PeerLane lane, Channel channel) {
+        if (!caller.isCompatible()) {
             return "it speaks versions %d to %d of the link, this node %d to %d"
-                    .formatted(caller.oldest(), caller.newest(), Hello.OLDEST, Hello.NEWEST);
+                    .formatted(caller.oldest(), caller.newest(), PeerHello.MIN_VERSION, PeerHello.MAX_VERSION);
         }
         if (lane == null) {
             return "it wants something that this release does not know";
         }
-        if (lane == Lane.JOIN) {
-            return security == null ? "this node has invited nobody" : null;
+        if (lane == PeerLane.JOIN) {
+            return tls == null ? "this node has invited nobody" : null;
         }
         Self own = self;
         if (own == null) {
@@ -373,12 +373,12 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         if (!peers.containsKey(caller.from())) {
             return "node " + caller.from() + " is none of the cluster";
         }
-        return Security.objection(channel, own.cluster, caller.from());
+        return PeerTls.verifyPeer(channel, own.cluster, caller.from());
     }
 
     /// Whether a caller may be rejected only because this node has not started, or has not yet
     /// applied the caller's join. Raft ids only grow, so a removed node with a lower id is not.
-    boolean isEarly(Hello caller) {
+    boolean isEarly(PeerHello caller) {
         Self own = self;
         return own == null
                 || (caller.cluster().equals(own.cluster)
@@ -387,8 +387,8 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     /// A caller was accepted, and is told so; what its raft groups ask is answered on this connection from here on.
-    void greeted(Lane lane, int node, Channel channel) {
-        if (lane != Lane.RAFT) {
+    void onHelloAccepted(PeerLane lane, int node, Channel channel) {
+        if (lane != PeerLane.RAFT) {
             channel.writeAndFlush(hello(lane, node).encode());
             return;
         }
@@ -398,22 +398,22 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         channel.deregister()
                 .addListener(
                         _ ->
-                                raftLoop.events()
+                                raftLoop.eventLoop()
                                         .register(channel)
-                                        .addListener(_ -> moved(node, channel)));
+                                        .addListener(_ -> onMovedToRaftLoop(node, channel)));
     }
 
-    private void moved(int node, Channel channel) {
+    private void onMovedToRaftLoop(int node, Channel channel) {
         if (channel.isActive()) {
-            channel.pipeline().addFirst(silence());
-            channel.writeAndFlush(hello(Lane.RAFT, node).encode());
-            asking.put(node, channel);
-            channel.closeFuture().addListener(closed -> asking.remove(node, channel));
+            channel.pipeline().addFirst(idleHandler());
+            channel.writeAndFlush(hello(PeerLane.RAFT, node).encode());
+            raftReplyChannels.put(node, channel);
+            channel.closeFuture().addListener(closed -> raftReplyChannels.remove(node, channel));
         }
     }
 
     @Override
-    public Carrier carrier() {
+    public IoPoller ioPoller() {
         return raftLoop;
     }
 
@@ -423,12 +423,12 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         if (loops.isShuttingDown()) {
             return;
         }
-        peers.values().forEach(peer -> peer.lanes.values().forEach(OutgoingPeer::close));
+        peers.values().forEach(peer -> peer.lanes.values().forEach(OutboundPeerConnection::close));
         if (listening != null) {
             listening.close().awaitUninterruptibly();
         }
         // The driver may hang in a disk, with the connections of its lane.
-        incoming.close().awaitUninterruptibly(limits.silence().toMillis());
+        incoming.close().awaitUninterruptibly(limits.idleTimeout().toMillis());
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         raftLoop.close();
     }

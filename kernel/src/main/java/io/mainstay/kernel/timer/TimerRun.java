@@ -20,10 +20,10 @@ import java.util.function.LongConsumer;
 /// its last timer.
 final class TimerRun {
 
-    static final int LONGS = 3;
+    static final int LONGS_PER_TIMER = 3;
 
     /// Blocks that came back from the store and are kept.
-    private static final int LOADED_BLOCKS = 3;
+    private static final int MAX_CACHED_BLOCKS = 3;
 
     private final BlockStore store;
     private final int blockTimers;
@@ -37,26 +37,26 @@ final class TimerRun {
         long @Nullable [] longs;
         long handle;
         int count;
-        int gone;
+        int removedCount;
 
         /// All timers before are gone.
         int front;
 
         /// A bit for each timer, set when it is gone; `null` as long as all are here.
-        long @Nullable [] marks;
+        long @Nullable [] removedBits;
 
         /// The lowest key of a timer that is here; may be lower when `lowestIsOld`.
         long lowest = Long.MAX_VALUE;
 
-        boolean lowestIsOld;
+        boolean lowestIsStale;
 
         Block(long firstDueMs, long firstKey) {
             this.firstDueMs = firstDueMs;
             this.firstKey = firstKey;
         }
 
-        boolean isGone(int at) {
-            return marks != null && (marks[at >> 6] >>> at & 1) != 0;
+        boolean isRemoved(int at) {
+            return removedBits != null && (removedBits[at >> 6] >>> at & 1) != 0;
         }
     }
 
@@ -79,51 +79,51 @@ final class TimerRun {
         Block last = blocks.isEmpty() ? null : blocks.getLast();
         if (last == null || last.count == blockTimers) {
             last = new Block(dueMs, key);
-            last.longs = new long[blockTimers * LONGS];
+            last.longs = new long[blockTimers * LONGS_PER_TIMER];
             blocks.add(last);
         }
         long[] longs = Check.present(last.longs, "the block that grows");
-        int at = last.count * LONGS;
+        int at = last.count * LONGS_PER_TIMER;
         longs[at] = dueMs;
         longs[at + 1] = key;
         longs[at + 2] = value;
         last.count++;
         last.lowest = Math.min(last.lowest, key);
         if (last.count == blockTimers) {
-            keep(last, longs);
+            offload(last, longs);
         }
     }
 
     /// There will be no other.
-    void end() {
+    void seal() {
         if (!blocks.isEmpty() && blocks.getLast().count < blockTimers) {
             Block last = blocks.getLast();
             long[] longs = Check.present(last.longs, "the block that grows");
-            keep(last, java.util.Arrays.copyOf(longs, last.count * LONGS));
+            offload(last, java.util.Arrays.copyOf(longs, last.count * LONGS_PER_TIMER));
         }
     }
 
-    private void keep(Block block, long[] longs) {
+    private void offload(Block block, long[] longs) {
         block.handle = store.put(longs);
         block.longs = block.handle == 0 ? longs : null;
     }
 
     long[] longs(Block block) {
-        long[] here = block.longs;
-        if (here != null) {
-            return here;
+        long[] current = block.longs;
+        if (current != null) {
+            return current;
         }
         long[] longs = store.get(block.handle);
         block.longs = longs;
         loaded.add(block);
-        if (loaded.size() > LOADED_BLOCKS) {
+        if (loaded.size() > MAX_CACHED_BLOCKS) {
             loaded.remove().longs = null;
         }
         return longs;
     }
 
     /// Takes the timer out; `null` if it is not here.
-    @Nullable Timer take(long dueMs, long key) {
+    @Nullable Timer remove(long dueMs, long key) {
         int index = blockOf(dueMs, key);
         if (index < 0) {
             return null;
@@ -134,9 +134,9 @@ final class TimerRun {
         int high = block.count - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            int order = Timer.compare(longs[middle * LONGS], longs[middle * LONGS + 1], dueMs, key);
+            int order = Timer.compare(longs[middle * LONGS_PER_TIMER], longs[middle * LONGS_PER_TIMER + 1], dueMs, key);
             if (order == 0) {
-                return block.isGone(middle) ? null : take(index, middle, longs);
+                return block.isRemoved(middle) ? null : remove(index, middle, longs);
             }
             if (order < 0) {
                 low = middle + 1;
@@ -163,23 +163,23 @@ final class TimerRun {
         return high;
     }
 
-    private Timer take(int index, int at, long[] longs) {
-        Timer taken = timer(longs, at);
+    private Timer remove(int index, int at, long[] longs) {
+        Timer removed = timer(longs, at);
         Block block = blocks.get(index);
-        if (block.marks == null) {
-            block.marks = new long[(blockTimers + 63) >> 6];
+        if (block.removedBits == null) {
+            block.removedBits = new long[(blockTimers + 63) >> 6];
         }
-        block.marks[at >> 6] |= 1L << at;
-        block.gone++;
-        block.lowestIsOld |= taken.key() == block.lowest;
-        while (block.front < block.count && block.isGone(block.front)) {
+        block.removedBits[at >> 6] |= 1L << at;
+        block.removedCount++;
+        block.lowestIsStale |= removed.key() == block.lowest;
+        while (block.front < block.count && block.isRemoved(block.front)) {
             block.front++;
         }
-        if (block.gone == block.count) {
+        if (block.removedCount == block.count) {
             free(block);
             blocks.remove(index);
         }
-        return taken;
+        return removed;
     }
 
     private void free(Block block) {
@@ -195,7 +195,7 @@ final class TimerRun {
         if (one.isEmpty() || other.isEmpty()) {
             from = one.isEmpty() ? other : one;
         } else {
-            from = one.firstComparedWith(other) < 0 ? one : other;
+            from = one.compareFirst(other) < 0 ? one : other;
         }
         if (from.isEmpty()) {
             return false;
@@ -203,25 +203,25 @@ final class TimerRun {
         Block block = from.blocks.getFirst();
         int at = block.front;
         long[] longs = from.longs(block);
-        from.take(0, at, longs);
-        into.add(longs[at * LONGS], longs[at * LONGS + 1], longs[at * LONGS + 2]);
+        from.remove(0, at, longs);
+        into.add(longs[at * LONGS_PER_TIMER], longs[at * LONGS_PER_TIMER + 1], longs[at * LONGS_PER_TIMER + 2]);
         return true;
     }
 
-    private int firstComparedWith(TimerRun other) {
-        Block mine = blocks.getFirst();
-        Block its = other.blocks.getFirst();
-        long[] my = longs(mine);
-        long[] their = other.longs(its);
+    private int compareFirst(TimerRun other) {
+        Block ownBlock = blocks.getFirst();
+        Block otherBlock = other.blocks.getFirst();
+        long[] ownLongs = longs(ownBlock);
+        long[] otherLongs = other.longs(otherBlock);
         return Timer.compare(
-                my[mine.front * LONGS],
-                my[mine.front * LONGS + 1],
-                their[its.front * LONGS],
-                their[its.front * LONGS + 1]);
+                ownLongs[ownBlock.front * LONGS_PER_TIMER],
+                ownLongs[ownBlock.front * LONGS_PER_TIMER + 1],
+                otherLongs[otherBlock.front * LONGS_PER_TIMER],
+                otherLongs[otherBlock.front * LONGS_PER_TIMER + 1]);
     }
 
     static Timer timer(long[] longs, int at) {
-        return new Timer(longs[at * LONGS], longs[at * LONGS + 1], longs[at * LONGS + 2]);
+        return new Timer(longs[at * LONGS_PER_TIMER], longs[at * LONGS_PER_TIMER + 1], longs[at * LONGS_PER_TIMER + 2]);
     }
 
     /// The lowest key of a timer that is here.
@@ -234,30 +234,30 @@ final class TimerRun {
     }
 
     long lowestKey(Block block) {
-        if (block.lowestIsOld) {
+        if (block.lowestIsStale) {
             long[] longs = longs(block);
             long lowest = Long.MAX_VALUE;
             for (int at = block.front; at < block.count; at++) {
-                if (!block.isGone(at)) {
-                    lowest = Math.min(lowest, longs[at * LONGS + 1]);
+                if (!block.isRemoved(at)) {
+                    lowest = Math.min(lowest, longs[at * LONGS_PER_TIMER + 1]);
                 }
             }
             block.lowest = lowest;
-            block.lowestIsOld = false;
+            block.lowestIsStale = false;
         }
         return block.lowest;
     }
 
     /// Shows what has a key from `from` to before `to`, in no order that means anything.
-    void withKeys(long from, long to, Consumer<Timer> visitor) {
+    void forEachInKeyRange(long from, long to, Consumer<Timer> visitor) {
         for (Block block : blocks) {
             if (lowestKey(block) >= to) {
                 continue;
             }
             long[] longs = longs(block);
             for (int at = block.front; at < block.count; at++) {
-                long key = longs[at * LONGS + 1];
-                if (key >= from && key < to && !block.isGone(at)) {
+                long key = longs[at * LONGS_PER_TIMER + 1];
+                if (key >= from && key < to && !block.isRemoved(at)) {
                     visitor.accept(timer(longs, at));
                 }
             }
@@ -270,7 +270,7 @@ final class TimerRun {
         blocks.clear();
     }
 
-    void handles(LongConsumer each) {
+    void forEachHandle(LongConsumer each) {
         for (Block block : blocks) {
             if (block.handle != 0) {
                 each.accept(block.handle);
@@ -287,33 +287,33 @@ final class TimerRun {
         private int block = -1;
         private int at;
         private long[] longs = {};
-        private @Nullable Timer here;
+        private @Nullable Timer current;
 
         private Cursor() {
-            forward();
+            advance();
         }
 
         /// `null` at the end.
-        @Nullable Timer here() {
-            return here;
+        @Nullable Timer current() {
+            return current;
         }
 
-        void forward() {
+        void advance() {
             at++;
-            while (block < 0 || at >= blocks.get(block).count || blocks.get(block).isGone(at)) {
+            while (block < 0 || at >= blocks.get(block).count || blocks.get(block).isRemoved(at)) {
                 if (block >= 0 && at < blocks.get(block).count) {
                     at++;
                     continue;
                 }
                 block++;
                 if (block >= blocks.size()) {
-                    here = null;
+                    current = null;
                     return;
                 }
                 at = blocks.get(block).front;
                 longs = longs(blocks.get(block));
             }
-            here = timer(longs, at);
+            current = timer(longs, at);
         }
     }
 }

@@ -26,16 +26,16 @@ public final class Timers {
     ///
     /// @param table timers in the table
     /// @param block timers in a block
-    public record Shape(int table, int block) {
+    public record Sizing(int table, int block) {
 
         /// A block takes 32 KiB.
-        public static final Shape NORMAL = new Shape(16_384, 4_096 / TimerRun.LONGS);
+        public static final Sizing DEFAULT = new Sizing(16_384, 4_096 / TimerRun.LONGS_PER_TIMER);
     }
 
     /// Timers that a merge moves with each that comes: so a level is merged before the next two runs of it are there.
-    private static final int MOVES = 2;
+    private static final int MOVES_PER_INSERT = 2;
 
-    final Shape shape;
+    final Sizing sizing;
     private final BlockStore store;
     final TreeSet<Timer> table = new TreeSet<>();
     final List<Level> levels = new ArrayList<>();
@@ -50,31 +50,31 @@ public final class Timers {
 
     /// @param store takes full blocks; [BlockStore#NONE] leaves all in the heap
     public Timers(BlockStore store) {
-        this(store, Shape.NORMAL);
+        this(store, Sizing.DEFAULT);
     }
 
-    public Timers(BlockStore store, Shape shape) {
+    public Timers(BlockStore store, Sizing sizing) {
         this.store = store;
-        this.shape = shape;
+        this.sizing = sizing;
     }
 
     /// Adds a timer; there must be none of its time and key.
-    public void set(Timer timer) {
+    public void add(Timer timer) {
         table.add(timer);
         merge();
-        if (table.size() == shape.table) {
+        if (table.size() == sizing.table) {
             TimerRun run = newRun();
             for (Timer each : table) {
                 run.add(each.dueMs(), each.key(), each.value());
             }
-            run.end();
+            run.seal();
             table.clear();
             level(0).runs.add(run);
         }
     }
 
     TimerRun newRun() {
-        return new TimerRun(store, shape.block);
+        return new TimerRun(store, sizing.block);
     }
 
     Level level(int number) {
@@ -102,11 +102,11 @@ public final class Timers {
             TimerRun one = level.runs.get(0);
             TimerRun other = level.runs.get(1);
             boolean more = true;
-            for (int moves = 0; moves < MOVES && more; moves++) {
+            for (int moves = 0; moves < MOVES_PER_INSERT && more; moves++) {
                 more = TimerRun.moveFirst(one, other, into);
             }
             if (!more) {
-                into.end();
+                into.seal();
                 level.runs.subList(0, 2).clear();
                 next.runs.add(into);
                 next.incoming = null;
@@ -115,17 +115,17 @@ public final class Timers {
     }
 
     /// Takes a timer away, because it has fired or is not wanted any more; `null` if there is none.
-    public @Nullable Timer take(long dueMs, long key) {
-        Timer wanted = new Timer(dueMs, key, 0);
-        Timer found = table.ceiling(wanted);
-        if (found != null && found.compareTo(wanted) == 0) {
+    public @Nullable Timer remove(long dueMs, long key) {
+        Timer probe = new Timer(dueMs, key, 0);
+        Timer found = table.ceiling(probe);
+        if (found != null && found.compareTo(probe) == 0) {
             table.remove(found);
             return found;
         }
         for (TimerRun run : runs()) {
-            Timer taken = run.take(dueMs, key);
-            if (taken != null) {
-                return taken;
+            Timer removed = run.remove(dueMs, key);
+            if (removed != null) {
+                return removed;
             }
         }
         return null;
@@ -135,7 +135,7 @@ public final class Timers {
     ///
     /// @param nowMs the raft group's time
     /// @param most how many are wanted
-    public List<Timer> due(long nowMs, int most) {
+    public List<Timer> due(long nowMs, int max) {
         List<Timer> due = new ArrayList<>();
         forEach(
                 timer -> {
@@ -143,7 +143,7 @@ public final class Timers {
                         return false;
                     }
                     due.add(timer);
-                    return due.size() < most;
+                    return due.size() < max;
                 });
         return due;
     }
@@ -177,14 +177,14 @@ public final class Timers {
             cursors.add(run.cursor());
         }
         var inTable = table.iterator();
-        Timer tabled = inTable.hasNext() ? inTable.next() : null;
+        Timer nextInTable = inTable.hasNext() ? inTable.next() : null;
         while (true) {
-            Timer first = tabled;
+            Timer first = nextInTable;
             TimerRun.Cursor at = null;
             for (TimerRun.Cursor cursor : cursors) {
-                Timer here = cursor.here();
-                if (here != null && (first == null || here.compareTo(first) < 0)) {
-                    first = here;
+                Timer current = cursor.current();
+                if (current != null && (first == null || current.compareTo(first) < 0)) {
+                    first = current;
                     at = cursor;
                 }
             }
@@ -192,9 +192,9 @@ public final class Timers {
                 return;
             }
             if (at != null) {
-                at.forward();
+                at.advance();
             } else {
-                tabled = inTable.hasNext() ? inTable.next() : null;
+                nextInTable = inTable.hasNext() ? inTable.next() : null;
             }
         }
     }
@@ -213,13 +213,13 @@ public final class Timers {
 
     /// Shows what has a key from `from` to before `to`, in no order that means anything. Timers lie in the order of their times, so each block is looked at that
     /// has a low enough key.
-    public void withKeys(long from, long to, Consumer<Timer> visitor) {
+    public void forEachInKeyRange(long from, long to, Consumer<Timer> visitor) {
         for (Timer each : table) {
             if (each.key() >= from && each.key() < to) {
                 visitor.accept(each);
             }
         }
-        runs().forEach(run -> run.withKeys(from, to, visitor));
+        runs().forEach(run -> run.forEachInKeyRange(from, to, visitor));
     }
 
     /// Frees the blocks of all timers; this is of no use any more.
@@ -228,19 +228,19 @@ public final class Timers {
     }
 
     /// Names the blocks in use, for [BlockStore#restored].
-    public void handles(LongConsumer each) {
-        runs().forEach(run -> run.handles(each));
+    public void forEachHandle(LongConsumer each) {
+        runs().forEach(run -> run.forEachHandle(each));
     }
 
     /// Writes all for [#read], as longs.
     ///
     /// @param named blocks in the store as their handles, which mean something to this member only; otherwise their content
-    public void write(LongConsumer out, boolean named) {
-        TimersSnapshot.write(this, out, named);
+    public void write(LongConsumer out, boolean asHandles) {
+        TimersSnapshotCodec.write(this, out, asHandles);
     }
 
     /// Reads what [#write] wrote, big-endian.
-    public static Timers read(ByteBuffer in, BlockStore store, Shape shape) {
-        return TimersSnapshot.read(in, new Timers(store, shape));
+    public static Timers read(ByteBuffer in, BlockStore store, Sizing sizing) {
+        return TimersSnapshotCodec.read(in, new Timers(store, sizing));
     }
 }

@@ -15,8 +15,8 @@ import java.util.List;
 /// How many files of queue indexes are open.
 class OpenIndexFilesTest {
 
-    private static final int FILES = IndexFiles.MOST_OPEN + 8;
-    private static final int MOST_DESCRIPTORS = 2 * IndexFiles.MOST_OPEN;
+    private static final int FILES = FileBlockStore.MAX_OPEN_FILES + 8;
+    private static final int MAX_DESCRIPTORS = 2 * FileBlockStore.MAX_OPEN_FILES;
 
     private final CountingDisk disk = new CountingDisk(new SimDisk(256L << 20));
     private final List<Long> handles = new ArrayList<>();
@@ -24,8 +24,8 @@ class OpenIndexFilesTest {
     /// Each start begins a new file.
     private void write(boolean synced) {
         for (int file = 0; file < FILES; file++) {
-            IndexFiles files = new IndexFiles(disk, 1);
-            files.restored(handles);
+            FileBlockStore files = new FileBlockStore(disk, 1);
+            files.onRestored(handles);
             handles.add(files.put(new long[] {file, 1}));
             handles.add(files.put(new long[] {file, 2}));
             if (synced) {
@@ -38,22 +38,22 @@ class OpenIndexFilesTest {
     void aLongBacklogKeepsFewFilesOpen() {
         write(true);
         disk.open = 0;
-        IndexFiles files = new IndexFiles(disk, 1);
-        files.restored(handles);
-        assertThat(disk.open).isLessThanOrEqualTo(MOST_DESCRIPTORS);
+        FileBlockStore files = new FileBlockStore(disk, 1);
+        files.onRestored(handles);
+        assertThat(disk.open).isLessThanOrEqualTo(MAX_DESCRIPTORS);
         for (int round = 0; round < 2; round++) {
             for (int i = 0; i < handles.size(); i++) {
                 assertThat(files.get(handles.get(i))).containsExactly(i / 2, 1 + i % 2);
-                assertThat(disk.open).isLessThanOrEqualTo(MOST_DESCRIPTORS);
+                assertThat(disk.open).isLessThanOrEqualTo(MAX_DESCRIPTORS);
             }
         }
     }
 
     @Test
-    void whatIsReadAgainAndAgainStaysOpen() {
+    void frequentlyReadFileStaysOpen() {
         write(true);
-        IndexFiles files = new IndexFiles(disk, 1);
-        files.restored(handles);
+        FileBlockStore files = new FileBlockStore(disk, 1);
+        files.onRestored(handles);
         files.get(handles.getFirst());
         int before = disk.opened;
         for (int i = 2; i < handles.size(); i += 2) {
@@ -65,8 +65,8 @@ class OpenIndexFilesTest {
     }
 
     @Test
-    void whatIsNotSyncedStaysOpen() {
-        IndexFiles writing = new IndexFiles(disk, 1);
+    void unsyncedFileStaysOpen() {
+        FileBlockStore writing = new FileBlockStore(disk, 1);
         handles.add(writing.put(new long[] {7}));
         int open = disk.open;
         write(true);

@@ -17,10 +17,10 @@ import java.util.stream.IntStream;
 class ImpairmentFailoverTest {
 
     private final Map<Integer, Set<Impairment>> impaired = new HashMap<>();
-    private final List<Member> members = new ArrayList<>(List.of(member(1), member(2), member(3)));
+    private final List<ClusterMember> members = new ArrayList<>(List.of(member(1), member(2), member(3)));
 
-    private static Member member(int node) {
-        return new Member(node, "n" + node, "d" + node, "", new TreeMap<>(), "", "", 1);
+    private static ClusterMember member(int node) {
+        return new ClusterMember(node, "n" + node, "d" + node, "", new TreeMap<>(), "", "", 1);
     }
 
     private Set<Impairment> impairments(int node) {
@@ -64,7 +64,7 @@ class ImpairmentFailoverTest {
     @Test
     void drainedNodeIsTheLastResort() {
         impaired.put(1, Set.of(Impairment.DISK_LOW));
-        members.set(1, member(2).drained(true));
+        members.set(1, member(2).withDrained(true));
         assertThat(successors(2, 3)).containsOnly(3);
         impaired.put(3, Set.of(Impairment.DISK_LOW));
         assertThat(successors(2, 3)).containsOnly(2);
@@ -78,7 +78,7 @@ class ImpairmentFailoverTest {
         assertThat(diskQuorum(3, 1, 2, 3)).isEqualTo(DiskQuorum.OWN_DISK_DECIDES);
         assertThat(diskQuorum(0, 1)).isEqualTo(DiskQuorum.OWN_DISK_DECIDES);
         impaired.put(2, Set.of(Impairment.DISK_LOW));
-        assertThat(diskQuorum(0, 1, 2, 3)).isEqualTo(DiskQuorum.MOST_ARE_LOW);
+        assertThat(diskQuorum(0, 1, 2, 3)).isEqualTo(DiskQuorum.MAJORITY_IS_LOW);
         assertThat(diskQuorum(0, 1, 2, 3, 4, 5)).isEqualTo(DiskQuorum.OTHERS_HAVE_SPACE);
     }
 

@@ -2,13 +2,13 @@ package io.mainstay.kernel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.cluster.MemberCommand.Authority;
+import io.mainstay.kernel.cluster.MemberCommand.InitCa;
 import io.mainstay.kernel.cluster.MemberCommand.Invite;
 import io.mainstay.kernel.cluster.MemberCommand.Join;
 import io.mainstay.kernel.cluster.MemberCommand.Leave;
 import io.mainstay.kernel.cluster.MemberCommand.Started;
 import io.mainstay.kernel.cluster.MemberOutcome.Done;
-import io.mainstay.kernel.cluster.MemberOutcome.Refused;
+import io.mainstay.kernel.cluster.MemberOutcome.Rejected;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,8 +26,8 @@ class MembersMachineTest {
     private long timeMs = 1_000;
     private long offset;
 
-    private static Member member(int node, String directory) {
-        return new Member(
+    private static ClusterMember member(int node, String directory) {
+        return new ClusterMember(
                 node,
                 "node of " + directory,
                 directory,
@@ -47,21 +47,21 @@ class MembersMachineTest {
         return outcome;
     }
 
-    private static void assertRefused(MemberOutcome outcome, String why) {
+    private static void assertRejected(MemberOutcome outcome, String reason) {
         assertThat(outcome)
                 .isInstanceOfSatisfying(
-                        Refused.class, refused -> assertThat(refused.why()).contains(why));
+                        Rejected.class, refused -> assertThat(refused.reason()).contains(reason));
     }
 
     @BeforeEach
-    void found() {
+    void bootstrap() {
         assertThat(apply(new Started(member(1, "a")))).isEqualTo(new Done(member(1, "a")));
     }
 
     @Test
-    void theAuthorityIsReplacedInSteps() {
-        apply(new Authority(new byte[] {1}));
-        apply(new MemberCommand.Authorities(new byte[] {1}, new byte[] {2}));
+    void caIsRotatedInSteps() {
+        apply(new InitCa(new byte[] {1}));
+        apply(new MemberCommand.RotateCa(new byte[] {1}, new byte[] {2}));
         assertThat(machine.members().otherAuthority()).containsExactly(2);
         ByteArrayOutputStream section = new ByteArrayOutputStream();
         machine.snapshot(
@@ -69,64 +69,64 @@ class MembersMachineTest {
         MembersMachine copy = new MembersMachine();
         copy.restore(machine.snapshotVersion(), ByteBuffer.wrap(section.toByteArray()));
         assertThat(copy.digest()).isEqualTo(machine.digest());
-        apply(new MemberCommand.Authorities(new byte[] {2}, null));
+        apply(new MemberCommand.RotateCa(new byte[] {2}, null));
         assertThat(machine.members().authority()).containsExactly(2);
         assertThat(machine.members().otherAuthority()).isNull();
     }
 
     @Test
-    void aTokenLetsOneNodeInAndAnswersItAgain() {
-        assertRefused(apply(new Join("t", member(0, "b"))), "unknown");
+    void tokenAdmitsOneNodeAndRetriesAreIdempotent() {
+        assertRejected(apply(new Join("t", member(0, "b"))), "unknown");
         apply(new Invite("t", 5_000));
         assertThat(apply(new Join("t", member(0, "b")))).isEqualTo(new Done(member(2, "b")));
         assertThat(apply(new Join("t", member(0, "b"))))
                 .as("its answer was lost")
                 .isEqualTo(new Done(member(2, "b")));
-        assertRefused(apply(new Join("t", member(0, "c"))), "used by another node");
+        assertRejected(apply(new Join("t", member(0, "c"))), "used by another node");
         assertThat(machine.members().byNode()).containsOnlyKeys(1, 2);
     }
 
     /// Ids of data directories are no secret, and who is let in gets a certificate.
     @Test
-    void whoNamesTheDirectoryOfAMemberNeedsItsTokenAllTheSame() {
-        assertRefused(apply(new Join("guess", member(0, "a"))), "unknown");
+    void knownDirectoryIdStillRequiresItsToken() {
+        assertRejected(apply(new Join("guess", member(0, "a"))), "unknown");
         apply(new Invite("t", 5_000));
         apply(new Join("t", member(0, "b")));
-        assertRefused(apply(new Join("guess", member(0, "b"))), "unknown");
-        assertRefused(apply(new Join("t", member(0, "a"))), "used by another node");
+        assertRejected(apply(new Join("guess", member(0, "b"))), "unknown");
+        assertRejected(apply(new Join("t", member(0, "a"))), "used by another node");
     }
 
     @Test
-    void aTokenEnds() {
+    void tokenExpires() {
         apply(new Invite("t", 5_000));
         timeMs = 5_000;
-        assertRefused(apply(new Join("t", member(0, "b"))), "older than an hour");
+        assertRejected(apply(new Join("t", member(0, "b"))), "older than an hour");
     }
 
     @Test
-    void whoLeftStaysAwayAndItsNumberIsNotGivenAgain() {
+    void removedNodeCannotRejoinAndItsIdIsNotReused() {
         apply(new Invite("t", 5_000));
         apply(new Join("t", member(0, "b")));
         assertThat(apply(new Leave(2))).isEqualTo(new Done(member(2, "b")));
-        assertRefused(apply(new Leave(2)), "no node 2");
-        assertRefused(apply(new Started(member(2, "b"))), "no member");
-        assertRefused(apply(new Join("t", member(0, "b"))), "removed");
+        assertRejected(apply(new Leave(2)), "no node 2");
+        assertRejected(apply(new Started(member(2, "b"))), "no member");
+        assertRejected(apply(new Join("t", member(0, "b"))), "removed");
         apply(new Invite("u", 5_000));
         assertThat(apply(new Join("u", member(0, "d")))).isEqualTo(new Done(member(3, "d")));
     }
 
     @Test
-    void aSnapshotHoldsAllOfIt() {
+    void snapshotRestoresAllState() {
         Random random = new Random(11);
         for (int i = 0; i < 500; i++) {
             String token = "t" + random.nextInt(5);
-            Member someone = member(random.nextInt(6), "d" + random.nextInt(6));
+            ClusterMember someone = member(random.nextInt(6), "d" + random.nextInt(6));
             timeMs += random.nextInt(100);
             apply(
                     switch (random.nextInt(5)) {
                         case 0 -> new Started(someone);
                         case 1 -> new Invite(token, timeMs + random.nextInt(1_000));
-                        case 2 -> new Authority(new byte[] {(byte) i});
+                        case 2 -> new InitCa(new byte[] {(byte) i});
                         case 3 -> new Leave(random.nextInt(6));
                         default -> new Join(token, someone);
                     });
@@ -147,17 +147,17 @@ class MembersMachineTest {
     }
 
     @Test
-    void whoIsDrainedLeadsNothingUntilItStartsAnew() {
+    void drainedNodeLeadsNothingUntilRestart() {
         apply(new Started(member(1, "a")));
         apply(new Invite("t", 2_000));
         apply(new Join("t", member(0, "b")));
-        Member second = machine.members().byNode().get(2);
-        apply(new Started(second.drained(true)));
-        Members now = machine.members();
+        ClusterMember second = machine.members().byNode().get(2);
+        apply(new Started(second.withDrained(true)));
+        ClusterMembers now = machine.members();
         assertThat(now.byNode().get(2).isDrained()).isTrue();
-        assertThat(now.byNode().get(2).heads()).isEqualTo(second.heads());
-        assertThat(VoterPlan.leaders(now.byNode().values(), List.of(1, 2))).containsExactly(1);
-        assertThat(VoterPlan.leaders(now.byNode().values(), List.of(2)))
+        assertThat(now.byNode().get(2).listeners()).isEqualTo(second.listeners());
+        assertThat(VoterPlan.eligibleLeaders(now.byNode().values(), List.of(1, 2))).containsExactly(1);
+        assertThat(VoterPlan.eligibleLeaders(now.byNode().values(), List.of(2)))
                 .as("nobody else can")
                 .containsExactly(2);
         apply(new Started(member(2, "b")));
@@ -165,19 +165,19 @@ class MembersMachineTest {
     }
 
     @Test
-    void aStartDoesNotEndAReplacement() {
-        Member first = member(1, "a").leading(java.util.Set.of(12, 3)).drained(true);
-        Member leaving = first.leaving(3, true);
+    void restartDoesNotCancelAReplacement() {
+        ClusterMember first = member(1, "a").withPreferredLeaderGroups(java.util.Set.of(12, 3)).withDrained(true);
+        ClusterMember leaving = first.withLeaving(3, true);
         assertThat(leaving.isDrained()).isTrue();
-        assertThat(leaving.leavingWhenOthersAre()).isEqualTo(3);
-        assertThat(leaving.isLosingData()).isTrue();
-        assertThat(leaving.drained(false)).isEqualTo(leaving);
-        assertThat(leaving.leads()).containsExactly(3, 12);
-        assertThat(leaving.heads()).isEqualTo(member(1, "a").heads());
-        Member again =
-                new Member(1, "one", "a", "", leaving.startedWith(leaving.heads()), "", "", 1);
+        assertThat(leaving.requiredRemainingNodes()).isEqualTo(3);
+        assertThat(leaving.allowsDataLoss()).isTrue();
+        assertThat(leaving.withDrained(false)).isEqualTo(leaving);
+        assertThat(leaving.preferredLeaderGroups()).containsExactly(3, 12);
+        assertThat(leaving.listeners()).isEqualTo(member(1, "a").listeners());
+        ClusterMember again =
+                new ClusterMember(1, "one", "a", "", leaving.clientsAfterRestart(leaving.listeners()), "", "", 1);
         assertThat(again.clients()).isEqualTo(leaving.clients());
-        assertThat(first.startedWith(first.heads())).doesNotContainKey("drained");
-        assertThat(leaving.leaving(0, false).isDrained()).isFalse();
+        assertThat(first.clientsAfterRestart(first.listeners())).doesNotContainKey("drained");
+        assertThat(leaving.withLeaving(0, false).isDrained()).isFalse();
     }
 }

@@ -3,7 +3,7 @@ package io.mainstay.kernel.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.kernel.cluster.PlacementCommand.Found;
+import io.mainstay.kernel.cluster.PlacementCommand.Bootstrap;
 import io.mainstay.kernel.cluster.PlacementCommand.Raise;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
@@ -29,8 +29,8 @@ class PlacementMachineTest {
     }
 
     @Test
-    void untilTheLogSaysSomethingTheDirectorysOwnTableHolds() {
-        assertThat(machine.isFounded()).isFalse();
+    void initialPlacementAppliesUntilTheLogHasOne() {
+        assertThat(machine.isBootstrapped()).isFalse();
         assertThat(machine.applied()).isEqualTo(OWN);
         assertThat(machine.placement().level()).isEqualTo(FormatLevel.FIRST);
         assertThat(OWN.queues().groupOf("default", "orders"))
@@ -40,31 +40,31 @@ class PlacementMachineTest {
     }
 
     @Test
-    void whoFoundsFirstWins() {
-        Placement first = Placement.initial(8, 8).at(2, "0.1");
-        assertThat(apply(machine, new Found(first))).isEqualTo(first);
-        assertThat(apply(machine, new Found(Placement.initial(64, 8)))).isEqualTo(first);
+    void firstBootstrapWins() {
+        Placement first = Placement.initial(8, 8).withLevel(2, "0.1");
+        assertThat(apply(machine, new Bootstrap(first))).isEqualTo(first);
+        assertThat(apply(machine, new Bootstrap(Placement.initial(64, 8)))).isEqualTo(first);
         assertThat(machine.placement()).as("before it is published").isEqualTo(OWN);
         machine.publish(offset);
         assertThat(machine.placement()).isEqualTo(first);
-        assertThat(machine.isFounded()).isTrue();
+        assertThat(machine.isBootstrapped()).isTrue();
     }
 
     @Test
-    void theLevelOnlyRisesAndSaysWhichReleaseIsNeeded() {
-        apply(machine, new Found(OWN.at(2, "0.1")));
+    void levelOnlyRisesAndNamesTheRequiredRelease() {
+        apply(machine, new Bootstrap(OWN.withLevel(2, "0.1")));
         apply(machine, new Raise(7, "0.9"));
         apply(machine, new Raise(6, "0.8"));
         assertThat(machine.applied().level()).isEqualTo(7);
-        assertThat(machine.applied().releaseAbove()).isEqualTo(", 0.9");
+        assertThat(machine.applied().requiredReleaseSuffix()).isEqualTo(", 0.9");
         assertThatThrownBy(() -> machine.decode(7, ByteBuffer.allocate(1)))
                 .isInstanceOf(NewerFormatException.class)
                 .hasMessageContaining("format level 7");
     }
 
     @Test
-    void aSnapshotHoldsAllOfIt() {
-        apply(machine, new Found(Placement.initial(5, 4).at(2, "0.1 (with a longer name)")));
+    void snapshotRestoresAllState() {
+        apply(machine, new Bootstrap(Placement.initial(5, 4).withLevel(2, "0.1 (with a longer name)")));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         machine.snapshot(
                 piece -> {
@@ -77,6 +77,6 @@ class PlacementMachineTest {
         assertThat(restored.applied()).isEqualTo(machine.applied());
         assertThat(restored.digest()).isEqualTo(machine.digest());
         restored.publish(1);
-        assertThat(restored.isFounded()).isTrue();
+        assertThat(restored.isBootstrapped()).isTrue();
     }
 }

@@ -31,7 +31,7 @@ class SlowNodeDetectorTest {
     }
 
     @Test
-    void mostPeersMustBeQuicker() {
+    void majorityOfPeersMustBeFaster() {
         sample(10, 900, 1L, 500L);
         assertThat(detector.isSlow()).isFalse();
         sample(10, 900);

@@ -16,36 +16,36 @@ class VoterPlanTest {
 
     private static final List<Integer> VOTERS = List.of(3, 1, 2);
 
-    private static List<Integer> leaders(List<Integer> able) {
+    private static List<Integer> leaders(List<Integer> eligible) {
         return IntStream.range(0, 9)
-                .mapToObj(turn -> VoterPlan.leader(turn, VOTERS, able))
+                .mapToObj(turn -> VoterPlan.preferredLeader(turn, VOTERS, eligible))
                 .toList();
     }
 
     @Test
-    void votersTakeTurns() {
+    void leadersAreAssignedRoundRobin() {
         assertThat(leaders(VOTERS)).containsExactly(1, 2, 3, 1, 2, 3, 1, 2, 3);
     }
 
     @Test
-    void onlyWhatADrainedNodeLedGoesToOthers() {
+    void onlyTheGroupsOfADrainedNodeMove() {
         assertThat(leaders(List.of(1, 3))).containsExactly(1, 1, 3, 1, 3, 3, 1, 1, 3);
     }
 
     @Test
-    void whoIsAskedToLeadDoesWhileItCan() {
-        List<Member> members = new ArrayList<>(members(3));
-        members.set(1, members.get(1).leading(Set.of(7, 9)));
-        assertThat(VoterPlan.leader(7, 0, members, VOTERS, VOTERS)).isEqualTo(2);
-        assertThat(VoterPlan.leader(8, 0, members, VOTERS, VOTERS)).isEqualTo(1);
-        assertThat(VoterPlan.leader(9, 0, members, VOTERS, List.of(1, 3))).isEqualTo(1);
+    void assignedLeaderLeadsWhileEligible() {
+        List<ClusterMember> members = new ArrayList<>(members(3));
+        members.set(1, members.get(1).withPreferredLeaderGroups(Set.of(7, 9)));
+        assertThat(VoterPlan.preferredLeader(7, 0, members, VOTERS, VOTERS)).isEqualTo(2);
+        assertThat(VoterPlan.preferredLeader(8, 0, members, VOTERS, VOTERS)).isEqualTo(1);
+        assertThat(VoterPlan.preferredLeader(9, 0, members, VOTERS, List.of(1, 3))).isEqualTo(1);
     }
 
-    private static List<Member> members(int nodes) {
+    private static List<ClusterMember> members(int nodes) {
         return IntStream.rangeClosed(1, nodes)
                 .mapToObj(
                         node ->
-                                new Member(
+                                new ClusterMember(
                                         node,
                                         "n" + node,
                                         "d" + node,
@@ -58,22 +58,22 @@ class VoterPlanTest {
     }
 
     /// Of a cluster of `nodes` in which one is replaced, and which `more` joined since.
-    private static List<Member> replacing(int node, int nodes, int more) {
-        List<Member> members = new ArrayList<>(members(nodes + more));
-        members.set(node - 1, members.get(node - 1).leaving(VoterPlan.stayFor(nodes), false));
+    private static List<ClusterMember> replacing(int node, int nodes, int more) {
+        List<ClusterMember> members = new ArrayList<>(members(nodes + more));
+        members.set(node - 1, members.get(node - 1).withLeaving(VoterPlan.requiredRemainingNodes(nodes), false));
         return members;
     }
 
     /// Makes one change after the other, and looks that no step takes a vote before its successor has one.
     private static Set<Integer> settle(
-            List<Member> members, Set<Integer> away, Set<Integer> voters, int most) {
+            List<ClusterMember> members, Set<Integer> down, Set<Integer> voters, int max) {
         Set<Integer> now = new TreeSet<>(voters);
         Set<Integer> reachable = new TreeSet<>();
         members.forEach(member -> reachable.add(member.node()));
-        reachable.removeAll(away);
-        Set<Integer> staying = new TreeSet<>(VoterPlan.staying(members));
+        reachable.removeAll(down);
+        Set<Integer> staying = new TreeSet<>(VoterPlan.remainingNodes(members));
         for (int steps = 0; steps < 20; steps++) {
-            VoterPlan.Change change = VoterPlan.next(members, reachable, List.copyOf(now), most);
+            VoterPlan.Change change = VoterPlan.nextChange(members, reachable, List.copyOf(now), max);
             if (change == null) {
                 return now;
             }
@@ -93,7 +93,7 @@ class VoterPlanTest {
     }
 
     @Test
-    void aLostNodeKeepsItsVoteUntilAnotherIsThere() {
+    void lostNodeStaysAVoterUntilItIsReplaced() {
         Set<Integer> three = Set.of(1, 2, 3);
         assertThat(settle(replacing(3, 3, 0), Set.of(3), three, 5)).isEqualTo(three);
         assertThat(settle(replacing(3, 3, 1), Set.of(3), three, 5)).containsExactly(1, 2, 4);
@@ -109,31 +109,31 @@ class VoterPlanTest {
     }
 
     /// Of a cluster in which the copies of queues of one node are to go to another.
-    private static List<Member> moving(int from, int to, int nodes) {
-        List<Member> members = new ArrayList<>(members(nodes));
-        members.set(from - 1, members.get(from - 1).with(Member.Copies.ELSEWHERE));
-        members.set(to - 1, members.get(to - 1).with(Member.Copies.WANTED));
+    private static List<ClusterMember> moving(int from, int to, int nodes) {
+        List<ClusterMember> members = new ArrayList<>(members(nodes));
+        members.set(from - 1, members.get(from - 1).with(ClusterMember.ReplicaPreference.ELSEWHERE));
+        members.set(to - 1, members.get(to - 1).with(ClusterMember.ReplicaPreference.WANTED));
         return members;
     }
 
     @Test
-    void copiesOfQueuesLeaveANodeThatStays() {
-        List<Member> members = moving(1, 5, 5);
+    void dataReplicasMoveOffARemainingNode() {
+        List<ClusterMember> members = moving(1, 5, 5);
         Set<Integer> three = Set.of(1, 2, 3);
-        List<Member> its = VoterPlan.ofQueues(members);
+        List<ClusterMember> its = VoterPlan.forDataGroups(members);
         assertThat(settle(its, Set.of(4, 5), three, 3)).as("nobody has them yet").isEqualTo(three);
         assertThat(settle(its, Set.of(4), three, 3)).containsExactly(2, 3, 5);
-        assertThat(VoterPlan.leaders(its, List.of(1, 2, 3))).containsExactly(2, 3);
+        assertThat(VoterPlan.eligibleLeaders(its, List.of(1, 2, 3))).containsExactly(2, 3);
         assertThat(settle(members, Set.of(), Set.of(1, 2, 3, 4, 5), 5))
                 .as("its other votes stay")
                 .containsExactly(1, 2, 3, 4, 5);
-        assertThat(VoterPlan.mayHaveQueues(members)).containsExactly(5, 2, 3, 4);
+        assertThat(VoterPlan.dataNodeCandidates(members)).containsExactly(5, 2, 3, 4);
     }
 
     @Test
-    void whoGaveItsCopiesAwayCostsNobodyElseOne() {
-        List<Member> members = moving(1, 4, 4);
-        assertThat(settle(VoterPlan.ofQueues(members.subList(0, 3)), Set.of(), Set.of(2, 3, 4), 3))
+    void movingReplicasOffANodeDoesNotAffectOtherNodes() {
+        List<ClusterMember> members = moving(1, 4, 4);
+        assertThat(settle(VoterPlan.forDataGroups(members.subList(0, 3)), Set.of(), Set.of(2, 3, 4), 3))
                 .as("the one that took them is gone for good")
                 .containsExactly(2, 3);
     }
@@ -141,9 +141,9 @@ class VoterPlanTest {
     @Test
     void votesAreSpreadOverZones() {
         List<String> zones = List.of("a", "a", "b", "c");
-        List<Member> members = new ArrayList<>();
+        List<ClusterMember> members = new ArrayList<>();
         for (int node = 1; node <= zones.size(); node++) {
-            members.add(new Member(node, "", "", "", new TreeMap<>(), zones.get(node - 1), "", 1));
+            members.add(new ClusterMember(node, "", "", "", new TreeMap<>(), zones.get(node - 1), "", 1));
         }
         assertThat(settle(members, Set.of(), Set.of(1), 5)).containsExactly(1, 3, 4);
         assertThat(settle(members, Set.of(), Set.of(1, 2, 3), 5)).containsExactly(1, 3, 4);
@@ -157,18 +157,18 @@ class VoterPlanTest {
     }
 
     @Test
-    void everyReplacementComesToItsEnd() {
+    void everyReplacementCompletes() {
         Random random = new Random(5);
         for (int run = 0; run < 500; run++) {
             int nodes = 2 + random.nextInt(7);
-            int most = random.nextBoolean() ? 3 : 5;
+            int max = random.nextBoolean() ? 3 : 5;
             Set<Integer> voters =
-                    settle(members(nodes), Set.of(), Set.of(1 + random.nextInt(nodes)), most);
+                    settle(members(nodes), Set.of(), Set.of(1 + random.nextInt(nodes)), max);
             int node = 1 + random.nextInt(nodes);
             // Two voters that are left of three can decide; one that is left of one cannot.
-            boolean away = nodes > 2 && random.nextBoolean();
+            boolean down = nodes > 2 && random.nextBoolean();
             Set<Integer> then =
-                    settle(replacing(node, nodes, 1), away ? Set.of(node) : Set.of(), voters, most);
+                    settle(replacing(node, nodes, 1), down ? Set.of(node) : Set.of(), voters, max);
             assertThat(then).doesNotContain(node).hasSizeGreaterThanOrEqualTo(voters.size());
         }
     }

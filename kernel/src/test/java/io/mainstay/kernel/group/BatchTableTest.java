@@ -38,21 +38,21 @@ class BatchTableTest {
     }
 
     @Test
-    void hasWhatWasAddedAndNotCut() {
+    void matchesModelAfterAppendsAndTruncations() {
         Random random = new Random(7);
         for (int round = 0; round < 300; round++) {
             for (int i = random.nextInt(150); i >= 0; i--) {
                 add(1 + random.nextInt(3), random.nextInt(50) == 0, random.nextBoolean());
             }
-            long somewhere = somewhere(random);
+            long somewhere = randomOffset(random);
             switch (random.nextInt(12)) {
                 case 0, 1, 2 -> {
-                    table.cutFrom(somewhere);
+                    table.truncateFrom(somewhere);
                     expected.tailMap(somewhere, true).clear();
                     end = Math.min(end, somewhere);
                 }
                 case 3, 4 -> {
-                    table.cutBefore(somewhere);
+                    table.deleteBefore(somewhere);
                     expected.headMap(somewhere, false).clear();
                 }
                 case 5 -> {
@@ -65,19 +65,19 @@ class BatchTableTest {
         }
     }
 
-    private long somewhere(Random random) {
+    private long randomOffset(Random random) {
         long first = expected.isEmpty() ? end : expected.firstEntry().getValue().baseOffset;
         return first - 1 + random.nextLong(end - first + 3);
     }
 
     private void check(Random random) {
         assertThat(table.isEmpty()).isEqualTo(expected.isEmpty());
-        same(table.first(), expected.firstEntry());
+        assertSameBatch(table.first(), expected.firstEntry());
         for (int i = 0; i < 20; i++) {
-            long offset = somewhere(random);
-            same(table.endingFrom(offset), expected.ceilingEntry(offset));
-            same(
-                    table.controlFrom(offset),
+            long offset = randomOffset(random);
+            assertSameBatch(table.ceiling(offset), expected.ceilingEntry(offset));
+            assertSameBatch(
+                    table.nextControlBatch(offset),
                     expected.tailMap(offset, true).entrySet().stream()
                             .filter(entry -> entry.getValue().control)
                             .findFirst()
@@ -85,7 +85,7 @@ class BatchTableTest {
         }
     }
 
-    private static void same(@Nullable BatchRef found, Map.@Nullable Entry<Long, BatchRef> wanted) {
+    private static void assertSameBatch(@Nullable BatchRef found, Map.@Nullable Entry<Long, BatchRef> wanted) {
         assertThat(found == null ? List.of() : numbers(found))
                 .isEqualTo(wanted == null ? List.of() : numbers(wanted.getValue()));
     }
@@ -101,18 +101,18 @@ class BatchTableTest {
     }
 
     @Test
-    void anObjectIsKeptUntilItsBatchIsApplied() {
+    void batchStaysInMemoryUntilApplied() {
         List<BatchRef> all = new ArrayList<>();
         for (int i = 0; i < 600; i++) {
             all.add(add(1, false, true));
         }
-        all.forEach(batch -> assertThat(table.endingFrom(batch.lastOffset)).isSameAs(batch));
-        all.subList(0, 400).forEach(table::applied);
+        all.forEach(batch -> assertThat(table.ceiling(batch.lastOffset)).isSameAs(batch));
+        all.subList(0, 400).forEach(table::onApplied);
         for (BatchRef batch : all.subList(0, 400)) {
             assertThat(batch.isInMemory()).isFalse();
-            assertThat(table.endingFrom(batch.lastOffset)).isNotSameAs(batch);
+            assertThat(table.ceiling(batch.lastOffset)).isNotSameAs(batch);
         }
         all.subList(400, 600)
-                .forEach(batch -> assertThat(table.endingFrom(batch.lastOffset)).isSameAs(batch));
+                .forEach(batch -> assertThat(table.ceiling(batch.lastOffset)).isSameAs(batch));
     }
 }

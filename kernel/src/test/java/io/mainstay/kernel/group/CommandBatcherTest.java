@@ -18,12 +18,12 @@ class CommandBatcherTest {
 
     private static final int BYTES = 1 << 10;
 
-    private final Log log = new Log();
-    private final List<String> answers = new ArrayList<>();
+    private final FakeGroup group = new FakeGroup();
+    private final List<String> replies = new ArrayList<>();
 
     /// A group that answers when it is told to.
-    private static final class Log implements RaftGroup {
-        private final Deque<Proposal> underWay = new ArrayDeque<>();
+    private static final class FakeGroup implements RaftGroup {
+        private final Deque<Proposal> inFlight = new ArrayDeque<>();
 
         private final LargeCommands large = new LargeCommands(LargeCommands.CHUNK_BYTES, 3 << 20);
 
@@ -32,10 +32,10 @@ class CommandBatcherTest {
             return large;
         }
 
-        private void answer() {
-            Proposal first = underWay.remove();
+        private void completeNext() {
+            Proposal first = inFlight.remove();
             first.completion()
-                    .completed(new Outcome.Applied(0, Collections.nCopies(first.count(), "done")));
+                    .onComplete(new ProposalOutcome.Applied(0, Collections.nCopies(first.count(), "done")));
         }
 
         @Override
@@ -45,16 +45,16 @@ class CommandBatcherTest {
 
         @Override
         public void propose(Proposal proposal) {
-            underWay.add(proposal);
+            inFlight.add(proposal);
         }
 
         @Override
         public void proposeFreeing(Proposal proposal) {
-            underWay.add(proposal);
+            inFlight.add(proposal);
         }
 
         @Override
-        public void awaitReadable(Runnable ready, Consumer<Outcome> failed) {
+        public void awaitReadable(Runnable ready, Consumer<ProposalOutcome> failed) {
             throw new UnsupportedOperationException();
         }
 
@@ -64,7 +64,7 @@ class CommandBatcherTest {
         }
 
         @Override
-        public Bodies bodies() {
+        public PayloadStore payloads() {
             throw new UnsupportedOperationException();
         }
 
@@ -79,7 +79,7 @@ class CommandBatcherTest {
         }
 
         @Override
-        public boolean staysFenced() {
+        public boolean isPermanentlyFenced() {
             return false;
         }
 
@@ -89,9 +89,9 @@ class CommandBatcherTest {
         }
     }
 
-    private static final class NoReply implements CommandBatcher.Unanswered<String> {
+    private static final class FailureMessages implements CommandBatcher.FailureReplyFactory<String> {
         @Override
-        public String refused(Outcome.Refused refused) {
+        public String rejected(ProposalOutcome.Rejected refused) {
             return refused.message();
         }
 
@@ -102,65 +102,65 @@ class CommandBatcherTest {
     }
 
     private void add(CommandBatcher<String> to, String name) {
-        to.propose(1, ByteBuffer.allocate(BYTES), reply -> answers.add(name + " " + reply));
+        to.propose(1, ByteBuffer.allocate(BYTES), reply -> replies.add(name + " " + reply));
     }
 
     @Test
     void largeCommandsKeepTheirOrderAndShareBoundedMemory() {
         CommandBatcher<String> batcher =
-                new CommandBatcher<>(log, MachineId.PROBE, 1 << 20, new NoReply());
+                new CommandBatcher<>(group, MachineId.PROBE, 1 << 20, new FailureMessages());
         ByteBuffer large = ByteBuffer.allocate(2 << 20);
         add(batcher, "a");
-        batcher.propose(1, large, reply -> answers.add("large " + reply));
+        batcher.propose(1, large, reply -> replies.add("large " + reply));
         add(batcher, "b");
         List<String> rejected = new ArrayList<>();
         batcher.propose(1, large, rejected::add);
         assertThat(rejected).hasSize(1).doesNotContain("done");
 
-        log.answer();
-        assertThat(log.underWay.element().level()).isEqualTo(LargeCommands.LEVEL);
-        log.answer();
-        log.answer();
-        assertThat(answers).containsExactly("a done", "large done", "b done");
-        assertThat(log.large.reservedBytes()).isZero();
+        group.completeNext();
+        assertThat(group.inFlight.element().level()).isEqualTo(LargeCommands.LEVEL);
+        group.completeNext();
+        group.completeNext();
+        assertThat(replies).containsExactly("a done", "large done", "b done");
+        assertThat(group.large.reservedBytes()).isZero();
     }
 
     @Test
-    void whatComesMeanwhileIsTheNextProposal() {
+    void commandsArrivingDuringAProposalFormTheNextOne() {
         CommandBatcher<String> batcher =
-                new CommandBatcher<>(log, MachineId.PROBE, 1 << 20, new NoReply());
+                new CommandBatcher<>(group, MachineId.PROBE, 1 << 20, new FailureMessages());
         add(batcher, "a");
         add(batcher, "b");
         add(batcher, "c");
-        assertThat(log.underWay).hasSize(1);
+        assertThat(group.inFlight).hasSize(1);
 
-        log.answer();
-        assertThat(log.underWay).hasSize(1);
-        assertThat(log.underWay.element().count()).isEqualTo(2);
-        log.answer();
+        group.completeNext();
+        assertThat(group.inFlight).hasSize(1);
+        assertThat(group.inFlight.element().count()).isEqualTo(2);
+        group.completeNext();
 
-        assertThat(answers).containsExactly("a done", "b done", "c done");
-        assertThat(log.underWay).isEmpty();
+        assertThat(replies).containsExactly("a done", "b done", "c done");
+        assertThat(group.inFlight).isEmpty();
     }
 
     @Test
-    void proposalsHoldWhatFitsAndGoesTheSameWayInOrder() {
+    void proposalsAreSplitBySizeAndModeInOrder() {
         CommandBatcher<String> batcher =
-                new CommandBatcher<>(log, MachineId.PROBE, 8 << 20, new NoReply());
+                new CommandBatcher<>(group, MachineId.PROBE, 8 << 20, new FailureMessages());
         add(batcher, "first");
-        batcher.propose(1, ByteBuffer.wrap(new byte[] {1}), reply -> answers.add("small"));
-        batcher.propose(1, ByteBuffer.allocate(Proposal.MAX_BYTES - 6), r -> answers.add("large"));
-        batcher.decide(1, ByteBuffer.wrap(new byte[] {2}), reply -> answers.add("decided"));
-        batcher.propose(1, ByteBuffer.wrap(new byte[] {3, 4}), reply -> answers.add("last"));
+        batcher.propose(1, ByteBuffer.wrap(new byte[] {1}), reply -> replies.add("small"));
+        batcher.propose(1, ByteBuffer.allocate(Proposal.MAX_BYTES - 6), r -> replies.add("large"));
+        batcher.proposeFreeing(1, ByteBuffer.wrap(new byte[] {2}), reply -> replies.add("decided"));
+        batcher.propose(1, ByteBuffer.wrap(new byte[] {3, 4}), reply -> replies.add("last"));
 
         List<Integer> bytes = new ArrayList<>();
-        while (!log.underWay.isEmpty()) {
-            bytes.add(log.underWay.element().bytes());
-            log.answer();
+        while (!group.inFlight.isEmpty()) {
+            bytes.add(group.inFlight.element().bytes());
+            group.completeNext();
         }
 
         assertThat(bytes).containsExactly(BYTES + 6, 7, Proposal.MAX_BYTES, 7, 8);
-        assertThat(answers).containsExactly("first done", "small", "large", "decided", "last");
+        assertThat(replies).containsExactly("first done", "small", "large", "decided", "last");
     }
 
     private void submit(CommandBatcher<String> to, Chain chain, String name, boolean freeing) {
@@ -169,78 +169,78 @@ class CommandBatcherTest {
                 1,
                 ByteBuffer.allocate(BYTES),
                 freeing,
-                reply -> answers.add(name + " " + reply));
+                reply -> replies.add(name + " " + reply));
     }
 
     @Test
-    void nothingOfAChainHappensBehindACommandThatDidNot() {
+    void failedCommandRejectsTheRestOfItsChain() {
         CommandBatcher<String> batcher =
-                new CommandBatcher<>(log, MachineId.PROBE, 1 << 20, new NoReply());
+                new CommandBatcher<>(group, MachineId.PROBE, 1 << 20, new FailureMessages());
         Chain chain = new Chain();
         Chain other = new Chain();
         submit(batcher, chain, "create", false);
         submit(batcher, chain, "delete", true);
         submit(batcher, other, "other", false);
-        log.underWay
+        group.inFlight
                 .remove()
                 .completion()
-                .completed(new Outcome.Refused(Outcome.Reason.DISK_FULL, "full"));
+                .onComplete(new ProposalOutcome.Rejected(ProposalOutcome.Reason.DISK_FULL, "full"));
         submit(batcher, chain, "late", true);
-        log.answer();
+        group.completeNext();
 
-        String behind = " A change before this one was not made; try again.";
-        assertThat(answers)
-                .containsExactly("create full", "delete" + behind, "late" + behind, "other done");
-        assertThat(log.underWay).isEmpty();
+        String chainBroken = " A change before this one was not made; try again.";
+        assertThat(replies)
+                .containsExactly("create full", "delete" + chainBroken, "late" + chainBroken, "other done");
+        assertThat(group.inFlight).isEmpty();
     }
 
     @Test
-    void aCommandThatIsTooMuchBreaksItsChain() {
+    void overloadRejectionBreaksTheChain() {
         CommandBatcher<String> batcher =
-                new CommandBatcher<>(log, MachineId.PROBE, BYTES, new NoReply());
+                new CommandBatcher<>(group, MachineId.PROBE, BYTES, new FailureMessages());
         Chain chain = new Chain();
         submit(batcher, chain, "a", false);
         submit(batcher, chain, "b", false);
-        log.answer();
+        group.completeNext();
         submit(batcher, chain, "c", false);
 
-        assertThat(answers).hasSize(3).containsOnlyOnce("a done");
-        assertThat(log.underWay).isEmpty();
+        assertThat(replies).hasSize(3).containsOnlyOnce("a done");
+        assertThat(group.inFlight).isEmpty();
     }
 
     @Test
-    void whoFindsNoRoomIsToldOnceWhenThereIsPlentyAndNobodyComesBefore() {
+    void throttledCallersAreNotifiedOnceAndInOrder() {
         CommandBatcher<String> batcher =
-                new CommandBatcher<>(log, MachineId.PROBE, 4 * BYTES, new NoReply());
-        List<String> told = new ArrayList<>();
-        Runnable first = () -> told.add("first");
+                new CommandBatcher<>(group, MachineId.PROBE, 4 * BYTES, new FailureMessages());
+        List<String> notified = new ArrayList<>();
+        Runnable first = () -> notified.add("first");
         for (int i = 0; i < 3; i++) {
-            assertThat(batcher.hasRoom(first)).isTrue();
+            assertThat(batcher.hasCapacity(first)).isTrue();
             // Each in a proposal of its own.
             submit(batcher, new Chain(), "" + i, i == 1);
         }
-        assertThat(batcher.hasRoom(first)).isFalse();
-        log.answer();
-        assertThat(batcher.hasRoom(() -> told.add("second"))).isFalse();
-        assertThat(batcher.hasRoom(first)).isFalse();
-        assertThat(told).isEmpty();
+        assertThat(batcher.hasCapacity(first)).isFalse();
+        group.completeNext();
+        assertThat(batcher.hasCapacity(() -> notified.add("second"))).isFalse();
+        assertThat(batcher.hasCapacity(first)).isFalse();
+        assertThat(notified).isEmpty();
 
-        log.answer();
-        assertThat(told).containsExactly("first", "second");
-        assertThat(batcher.hasRoom(first)).isTrue();
-        log.answer();
-        assertThat(told).hasSize(2);
+        group.completeNext();
+        assertThat(notified).containsExactly("first", "second");
+        assertThat(batcher.hasCapacity(first)).isTrue();
+        group.completeNext();
+        assertThat(notified).hasSize(2);
     }
 
     @Test
-    void aLargeCommandIsWrittenWhereTheLogTakesItFrom() {
+    void largeCommandIsEncodedInPlace() {
         CommandBatcher<String> batcher =
-                new CommandBatcher<>(log, MachineId.PROBE, 1 << 20, new NoReply());
+                new CommandBatcher<>(group, MachineId.PROBE, 1 << 20, new FailureMessages());
         add(batcher, "first");
-        batcher.submit(1, 3, to -> to.put((byte) 7).put((byte) 8).put((byte) 9), answers::add);
-        log.answer();
+        batcher.submit(1, 3, to -> to.put((byte) 7).put((byte) 8).put((byte) 9), replies::add);
+        group.completeNext();
 
-        ByteBuffer commands = log.underWay.element().commands();
+        ByteBuffer commands = group.inFlight.element().commands();
         assertThat(commands.getInt()).isEqualTo(3);
         assertThat(commands.getShort()).isEqualTo((short) (MachineId.PROBE.number() << 8 | 1));
         assertThat(commands).isEqualTo(ByteBuffer.wrap(new byte[] {7, 8, 9}));

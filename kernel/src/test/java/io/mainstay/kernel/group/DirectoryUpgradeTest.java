@@ -38,7 +38,7 @@ class DirectoryUpgradeTest {
 
     private final SimClock clock = new SimClock(1_000_000);
     private final SplittableRandom random = new SplittableRandom(7);
-    private final TreeMap<Integer, Values> machines = new TreeMap<>();
+    private final TreeMap<Integer, ValueOffsetsMachine> machines = new TreeMap<>();
 
     /// What the old groups held.
     private final TreeMap<Long, Long> old = new TreeMap<>();
@@ -48,7 +48,7 @@ class DirectoryUpgradeTest {
         final SegmentedJournal journal;
         final RaftGroups groups;
 
-        Running(Disk disk, RaftGroupsConfig config, MovedState moved) throws IOException {
+        Running(Disk disk, RaftGroupsConfig config, StateMigration moved) throws IOException {
             machines.clear();
             Platform platform = new Platform(clock, random.split(), disk, new NoThreads());
             journal = SegmentedJournal.open(JOURNAL, platform);
@@ -59,11 +59,11 @@ class DirectoryUpgradeTest {
                             journal,
                             group ->
                                     List.of(
-                                            moved != MovedState.NONE
+                                            moved != StateMigration.NONE
                                                             && group.kind() == GroupKind.QUEUES
                                                     ? new RetiredMachine(MachineId.PROBE)
                                                     : machines.computeIfAbsent(
-                                                            group.id(), id -> new Values())),
+                                                            group.id(), id -> new ValueOffsetsMachine())),
                             moved,
                             PeerLink.NONE);
             for (int i = 0; i < 1_000 && !leadsAll(); i++) {
@@ -81,20 +81,20 @@ class DirectoryUpgradeTest {
         }
 
         void turn() {
-            groups.turns.drive();
-            groups.turns.syncJournal();
-            groups.turns.applyAll();
+            groups.scheduler.drive();
+            groups.scheduler.syncJournal();
+            groups.scheduler.applyIteration();
         }
 
         long propose(int group, long value) {
-            CompletableFuture<Outcome> told = new CompletableFuture<>();
+            CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
             Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, told::complete);
             proposal.add(MachineId.PROBE, 1, ByteBuffer.allocate(8).putLong(0, value));
             groups.group(group).propose(proposal);
             while (!told.isDone()) {
                 turn();
             }
-            return ((Outcome.Applied) told.join()).offset();
+            return ((ProposalOutcome.Applied) told.join()).offset();
         }
     }
 
@@ -129,7 +129,7 @@ class DirectoryUpgradeTest {
         RaftGroupsConfig config =
                 new RaftGroupsConfig(
                         1, OLD_MEMORY_GROUP, snapshotLogBytes, Duration.ofHours(1), 1 << 20);
-        Running node = new Running(disk, config, MovedState.NONE);
+        Running node = new Running(disk, config, StateMigration.NONE);
         for (long value = from; value < to; value++) {
             int group = 1 + (int) (value % OLD_MEMORY_GROUP);
             long offset = node.propose(group, value);
@@ -155,22 +155,22 @@ class DirectoryUpgradeTest {
     }
 
     /// Puts odd and even values apart.
-    private static final class ByParity implements MovedState {
-        private final List<Values> former = new ArrayList<>();
+    private static final class ByParity implements StateMigration {
+        private final List<ValueOffsetsMachine> former = new ArrayList<>();
 
         @Override
-        public List<StateMachine<?, ?>> from(GroupInfo group) {
+        public List<StateMachine<?, ?>> sources(GroupInfo group) {
             if (group.kind() != GroupKind.QUEUES) {
                 return List.of();
             }
-            former.add(new Values());
+            former.add(new ValueOffsetsMachine());
             return List.of(former.getLast());
         }
 
         @Override
-        public List<StateMachine<?, ?>> into(GroupInfo group) {
-            Values values = new Values();
-            for (Values one : former) {
+        public List<StateMachine<?, ?>> targets(GroupInfo group) {
+            ValueOffsetsMachine values = new ValueOffsetsMachine();
+            for (ValueOffsetsMachine one : former) {
                 one.offsets.forEach(
                         (value, offset) -> {
                             if (GroupKind.SERVICES.id(1 + (int) (value % SERVICES)) == group.id()) {
@@ -216,12 +216,12 @@ class DirectoryUpgradeTest {
     }
 
     @Test
-    void whateverIsCutOffBeginsAgain() throws IOException {
+    void interruptedUpgradeStartsOver() throws IOException {
         SimDisk made = oldDirectory();
         int stops = 0;
         for (boolean powerCut : new boolean[] {false, true}) {
             int changes = 0;
-            while (isCutOff(made, changes, powerCut, Plant.NONE)) {
+            while (interruptUpgrade(made, changes, powerCut, PlantedBug.NONE)) {
                 changes++;
             }
             stops += changes;
@@ -232,14 +232,14 @@ class DirectoryUpgradeTest {
     /// Upgrades a copy until so many changes of the disk were made, and looks at what is there after the next start.
     ///
     /// @return false if the upgrade was over before
-    private boolean isCutOff(SimDisk made, int changes, boolean powerCut, Plant plant)
+    private boolean interruptUpgrade(SimDisk made, int changes, boolean powerCut, PlantedBug plant)
             throws IOException {
         SimDisk disk = made.copy();
         StoppingDisk stopping = new StoppingDisk(disk, changes);
         try {
             open(plant.disk(stopping));
         } catch (IOException | RuntimeException e) {
-            assertThat(stopping.stopped()).as("%s", e).isTrue();
+            assertThat(stopping.isStopped()).as("%s", e).isTrue();
         }
         if (powerCut) {
             disk.powerCut(random.split());
@@ -247,24 +247,24 @@ class DirectoryUpgradeTest {
             disk.killProcess();
         }
         check(disk);
-        return stopping.stopped();
+        return stopping.isStopped();
     }
 
     /// As the test above would show it.
     @Test
-    void anUpgradeThatTrustsTheDiskTooEarlyIsFound() throws IOException {
+    void missingSyncInUpgradeIsDetected() throws IOException {
         SimDisk made = oldDirectory();
         assertThatThrownBy(
                         () -> {
                             for (int changes = 0; changes < 200; changes++) {
-                                isCutOff(made, changes, true, Plants.diskThatLies());
+                                interruptUpgrade(made, changes, true, PlantedBugs.diskThatLies());
                             }
                         })
                 .isNotNull();
     }
 
     @Test
-    void aDirectoryOfALaterReleaseIsRefusedWithASentence() throws IOException {
+    void directoryOfALaterReleaseIsRejectedWithAClearMessage() throws IOException {
         SimDisk disk = oldDirectory();
         String known = new String(disk.content("identity"), StandardCharsets.UTF_8);
         disk.replace(

@@ -2,9 +2,9 @@ package io.mainstay.kernel.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.group.Outcome.Applied;
-import io.mainstay.kernel.group.Outcome.Reason;
-import io.mainstay.kernel.group.Outcome.Refused;
+import io.mainstay.kernel.group.ProposalOutcome.Applied;
+import io.mainstay.kernel.group.ProposalOutcome.Reason;
+import io.mainstay.kernel.group.ProposalOutcome.Rejected;
 import io.mainstay.kernel.group.RaftGroup.Role;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.platform.sim.SimDisk;
@@ -34,14 +34,14 @@ class DiskFullTest {
         assertThat(node.machines.get(1).publishedCount).isEqualTo(20);
     }
 
-    private Outcome propose(long value) {
-        CompletableFuture<Outcome> told = node.propose(1, value);
+    private ProposalOutcome propose(long value) {
+        CompletableFuture<ProposalOutcome> told = node.propose(1, value);
         node.settle();
         return told.join();
     }
 
-    private Outcome proposeFreeing(long value) {
-        CompletableFuture<Outcome> told = new CompletableFuture<>();
+    private ProposalOutcome proposeFreeing(long value) {
+        CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
         node.groups
                 .group(1)
                 .proposeFreeing(SteppedNode.proposal(Durability.QUORUM_FSYNC, told, value, 500));
@@ -67,11 +67,11 @@ class DiskFullTest {
     }
 
     @Test
-    void whatAddsIsRefusedAndWhatFreesIsTakenUntilThereIsSpaceAgain() {
+    void onlyFreeingWritesAreAcceptedUntilThereIsSpace() {
         fill();
         assertThat(propose(1))
                 .isInstanceOfSatisfying(
-                        Refused.class,
+                        Rejected.class,
                         refused -> {
                             assertThat(refused.reason()).isEqualTo(Reason.DISK_FULL);
                             assertThat(refused.message()).contains("disk.watermark-bytes");
@@ -88,7 +88,7 @@ class DiskFullTest {
     }
 
     @Test
-    void aSnapshotThatDoesNotFitIsMadeUpForLater() throws IOException {
+    void snapshotThatDoesNotFitIsRetried() throws IOException {
         node.snapshotEvery(2_000);
         disk.setUsedByOthers(disk.usableBytes());
         long before = node.groups.group(1).status().snapshotOffset();
@@ -99,23 +99,23 @@ class DiskFullTest {
         assertThat(node.role(1)).isEqualTo(Role.LEADER);
         assertThat(node.groups.group(1).status().rebuilds()).isZero();
         disk.setUsedByOthers(0);
-        node.pass(Duration.ofSeconds(31));
+        node.advance(Duration.ofSeconds(31));
         assertThat(propose(1)).isInstanceOf(Applied.class);
         assertThat(node.groups.group(1).status().snapshotOffset()).isGreaterThan(before);
     }
 
     @Test
-    void aReserveThatIsUsedUpIsNoEndAndComesBack() throws IOException {
+    void nodeRecoversFromAnExhaustedReserve() throws IOException {
         fill();
         for (int i = 0; i < 1_000 && node.role(1) == Role.LEADER; i++) {
-            Outcome outcome = proposeFreeing(i);
+            ProposalOutcome outcome = proposeFreeing(i);
             assertThat(outcome).isNotNull();
         }
-        node.pass(Duration.ofSeconds(5));
-        assertThat(node.journal.failed()).isFalse();
+        node.advance(Duration.ofSeconds(5));
+        assertThat(node.journal.hasFailed()).isFalse();
         long count = node.machines.get(1).publishedCount;
         disk.setUsedByOthers(0);
-        node.pass(Duration.ofSeconds(61));
+        node.advance(Duration.ofSeconds(61));
         assertThat(node.role(1)).isEqualTo(Role.LEADER);
         assertThat(propose(1)).isInstanceOf(Applied.class);
         assertThat(node.machines.get(1).publishedCount).isGreaterThan(count);
@@ -124,20 +124,20 @@ class DiskFullTest {
     }
 
     @Test
-    void aFailedSyncEndsWritesAndNotReadsOfViews() throws IOException {
+    void failedSyncStopsWritesButNotViewReads() throws IOException {
         disk.failNextSync();
-        assertThat(propose(7)).isInstanceOf(Outcome.Unknown.class);
+        assertThat(propose(7)).isInstanceOf(ProposalOutcome.Unknown.class);
         assertThat(propose(8))
                 .isInstanceOfSatisfying(
-                        Refused.class,
+                        Rejected.class,
                         refused -> {
                             assertThat(refused.reason()).isEqualTo(Reason.JOURNAL_FAILED);
                             assertThat(refused.message()).contains("until the node is restarted");
                         });
-        assertThat(proposeFreeing(9)).isInstanceOf(Refused.class);
+        assertThat(proposeFreeing(9)).isInstanceOf(Rejected.class);
         assertThat(node.machines.get(1).publishedCount).isEqualTo(20);
-        node.pass(Duration.ofMinutes(5));
-        assertThat(propose(8)).isInstanceOf(Refused.class);
+        node.advance(Duration.ofMinutes(5));
+        assertThat(propose(8)).isInstanceOf(Rejected.class);
         node.kill();
         assertThat(node.machines.get(1).publishedCount).isBetween(20L, 21L);
         assertThat(propose(8)).isInstanceOf(Applied.class);

@@ -2,8 +2,8 @@ package io.mainstay.kernel.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.group.Outcome.Accepted;
-import io.mainstay.kernel.group.Outcome.Applied;
+import io.mainstay.kernel.group.ProposalOutcome.Accepted;
+import io.mainstay.kernel.group.ProposalOutcome.Applied;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.platform.sim.SimDisk;
 
@@ -45,12 +45,12 @@ class DurabilityTest {
     }
 
     @Test
-    void quorumMemoryIsAnsweredBeforeAnySync() {
-        CompletableFuture<Outcome> told = node.propose(1, Durability.QUORUM_MEMORY, 7);
-        node.groups.turns.drive();
+    void quorumMemoryIsAcknowledgedBeforeAnySync() {
+        CompletableFuture<ProposalOutcome> told = node.propose(1, Durability.QUORUM_MEMORY, 7);
+        node.groups.scheduler.drive();
         assertThat(told).isCompletedWithValueMatching(Accepted.class::isInstance);
         assertThat(node.journal.synced()).isLessThan(node.journal.end());
-        node.groups.turns.applyAll();
+        node.groups.scheduler.applyIteration();
         assertThat(node.machines.get(1).publishedCount).isZero();
         node.settle();
         assertThat(node.machines.get(1).publishedCount).isEqualTo(1);
@@ -58,11 +58,11 @@ class DurabilityTest {
     }
 
     @Test
-    void leaderMemoryIsAppliedShownAndAnsweredBeforeAnySync() {
-        CompletableFuture<Outcome> told = node.propose(1, Durability.LEADER_MEMORY, 7);
-        node.groups.turns.drive();
+    void leaderMemoryIsAppliedAndAcknowledgedBeforeAnySync() {
+        CompletableFuture<ProposalOutcome> told = node.propose(1, Durability.LEADER_MEMORY, 7);
+        node.groups.scheduler.drive();
         assertThat(told).isNotDone();
-        node.groups.turns.applyAll();
+        node.groups.scheduler.applyIteration();
         assertThat(told).isCompletedWithValueMatching(Applied.class::isInstance);
         assertThat(node.machines.get(1).publishedCount).isEqualTo(1);
         assertThat(node.journal.synced()).isLessThan(node.journal.end());
@@ -71,109 +71,109 @@ class DurabilityTest {
     }
 
     @Test
-    void leaderMemoryDoesNotOvertakeWhatWaitsForASync() {
-        CompletableFuture<Outcome> first = node.propose(1, Durability.LEADER_MEMORY, 1);
-        CompletableFuture<Outcome> synced = node.propose(1, Durability.QUORUM_FSYNC, 2);
-        CompletableFuture<Outcome> last = node.propose(1, Durability.LEADER_MEMORY, 3);
-        CompletableFuture<Outcome> elsewhere = node.propose(2, Durability.LEADER_MEMORY, 4);
+    void leaderMemoryDoesNotOvertakeEntriesThatAwaitASync() {
+        CompletableFuture<ProposalOutcome> first = node.propose(1, Durability.LEADER_MEMORY, 1);
+        CompletableFuture<ProposalOutcome> synced = node.propose(1, Durability.QUORUM_FSYNC, 2);
+        CompletableFuture<ProposalOutcome> last = node.propose(1, Durability.LEADER_MEMORY, 3);
+        CompletableFuture<ProposalOutcome> elsewhere = node.propose(2, Durability.LEADER_MEMORY, 4);
         for (int i = 0; i < 3; i++) {
-            node.groups.turns.drive();
-            node.groups.turns.applyAll();
+            node.groups.scheduler.drive();
+            node.groups.scheduler.applyIteration();
         }
         assertThat(first).isDone();
         assertThat(elsewhere).isDone();
         assertThat(synced).isNotDone();
         assertThat(last).isNotDone();
-        node.groups.turns.syncJournal();
-        node.groups.turns.applyAll();
+        node.groups.scheduler.syncJournal();
+        node.groups.scheduler.applyIteration();
         assertThat(synced).isDone();
         assertThat(last).isDone();
     }
 
     /// Nobody waits for it, and yet a power cut takes little: the journal is synced after a while.
     @Test
-    void whatIsInMemoryIsSyncedInItsOwnTime() {
+    void memoryOnlyEntriesAreSyncedAfterADelay() {
         node.settle();
-        node.groups.turns.sync.taken();
+        node.groups.scheduler.syncSignal.consumeSignal();
         node.propose(1, Durability.LEADER_MEMORY, 7);
-        node.groups.turns.drive();
-        node.groups.turns.applyAll();
-        assertThat(node.groups.turns.sync.taken()).isFalse();
+        node.groups.scheduler.drive();
+        node.groups.scheduler.applyIteration();
+        assertThat(node.groups.scheduler.syncSignal.consumeSignal()).isFalse();
         node.clock.advance(Duration.ofMillis(100));
-        node.groups.turns.drive();
-        assertThat(node.groups.turns.sync.taken()).isTrue();
+        node.groups.scheduler.drive();
+        assertThat(node.groups.scheduler.syncSignal.consumeSignal()).isTrue();
         node.propose(1, Durability.QUORUM_FSYNC, 8);
-        node.groups.turns.drive();
-        assertThat(node.groups.turns.sync.taken()).isTrue();
+        node.groups.scheduler.drive();
+        assertThat(node.groups.scheduler.syncSignal.consumeSignal()).isTrue();
     }
 
     @Test
-    void aSnapshotOfWhatIsInMemoryWaitsForItsSync() throws IOException {
+    void snapshotOfMemoryOnlyEntriesWaitsForTheirSync() throws IOException {
         node.snapshotEvery(1);
         node.settle();
         long before = node.groups.group(1).status().snapshotOffset();
         node.propose(1, Durability.LEADER_MEMORY, 7);
         for (int i = 0; i < 3; i++) {
-            node.groups.turns.drive();
-            node.groups.turns.applyAll();
+            node.groups.scheduler.drive();
+            node.groups.scheduler.applyIteration();
         }
         assertThat(node.machines.get(1).publishedCount).isEqualTo(1);
         assertThat(node.groups.group(1).status().snapshotOffset()).isEqualTo(before);
-        node.groups.turns.syncJournal();
-        node.groups.turns.drive();
+        node.groups.scheduler.syncJournal();
+        node.groups.scheduler.drive();
         assertThat(node.groups.group(1).status().snapshotOffset()).isGreaterThan(before);
     }
 
     /// The operating system has it at the moment of the answer, not a little later.
     @ParameterizedTest
     @EnumSource(names = {"QUORUM_MEMORY", "LEADER_MEMORY"})
-    void aProcessThatEndsWithinTheAnswerHasLostNothing(Durability level) throws IOException {
+    void crashDuringTheAcknowledgementLosesNothing(Durability level) throws IOException {
         List<SimDisk> disks = new ArrayList<>();
         Proposal proposal = new Proposal(level, outcome -> disks.add(node.disk.copy()));
         proposal.add(MachineId.PROBE, 1, ByteBuffer.allocate(8));
         node.groups.group(1).propose(proposal);
-        node.groups.turns.drive();
-        node.groups.turns.applyAll();
+        node.groups.scheduler.drive();
+        node.groups.scheduler.applyIteration();
         SteppedNode next = new SteppedNode(disks.getFirst(), new JournalConfig(64 << 10, 0), 7);
         assertThat(next.machines.get(1).publishedCount).isEqualTo(1);
     }
 
     @Test
-    void leaderFsyncIsAnsweredWhenSyncedAndNotBefore() {
-        CompletableFuture<Outcome> told = node.propose(1, Durability.LEADER_FSYNC, 7);
-        node.groups.turns.drive();
+    void leaderFsyncIsAcknowledgedOnlyAfterTheSync() {
+        CompletableFuture<ProposalOutcome> told = node.propose(1, Durability.LEADER_FSYNC, 7);
+        node.groups.scheduler.drive();
         assertThat(told).isNotDone();
-        node.groups.turns.syncJournal();
-        node.groups.turns.drive();
+        node.groups.scheduler.syncJournal();
+        node.groups.scheduler.drive();
         assertThat(told).isCompletedWithValueMatching(Accepted.class::isInstance);
         assertThat(node.machines.get(1).publishedCount).isZero();
     }
 
     @Test
-    void quorumFsyncIsAnsweredWhenAppliedAndNotBefore() {
-        CompletableFuture<Outcome> told = node.propose(1, Durability.QUORUM_FSYNC, 7);
-        node.groups.turns.drive();
-        node.groups.turns.applyAll();
+    void quorumFsyncIsAcknowledgedOnlyAfterApply() {
+        CompletableFuture<ProposalOutcome> told = node.propose(1, Durability.QUORUM_FSYNC, 7);
+        node.groups.scheduler.drive();
+        node.groups.scheduler.applyIteration();
         assertThat(told).isNotDone();
-        node.groups.turns.syncJournal();
-        node.groups.turns.drive();
+        node.groups.scheduler.syncJournal();
+        node.groups.scheduler.drive();
         assertThat(told).isNotDone();
-        node.groups.turns.applyAll();
+        node.groups.scheduler.applyIteration();
         assertThat(told).isCompletedWithValueMatching(Applied.class::isInstance);
         assertThat(node.machines.get(1).publishedCount).isEqualTo(1);
     }
 
     /// Answered as early as the level allows: no turn more than it takes.
-    private void answered(Durability level) {
+    private void proposeUntilAcknowledged(Durability level) {
         for (int i = 0; i < COMMANDS; i++) {
-            CompletableFuture<Outcome> told = node.propose(1, level, i);
-            node.groups.turns.drive();
+            CompletableFuture<ProposalOutcome> told = node.propose(1, level, i);
+            node.groups.scheduler.drive();
             if (isSynced(level)) {
-                node.groups.turns.syncJournal();
-                node.groups.turns.drive();
+                node.groups.scheduler.syncJournal();
+                node.groups.scheduler.drive();
             }
             if (isApplied(level)) {
-                node.groups.turns.applyAll();
+                node.groups.scheduler.applyIteration();
             }
             assertThat(told).isDone();
             assertThat(told.join()).isInstanceOfAny(Accepted.class, Applied.class);
@@ -182,21 +182,21 @@ class DurabilityTest {
 
     @ParameterizedTest
     @EnumSource
-    void theEndOfTheProcessTakesNothingThatWasAnswered(Durability level) throws IOException {
-        answered(level);
+    void processCrashLosesNoAcknowledgedWrite(Durability level) throws IOException {
+        proposeUntilAcknowledged(level);
         node.kill();
         assertThat(node.machines.get(1).publishedCount).isEqualTo(COMMANDS);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"QUORUM_FSYNC", "LEADER_FSYNC"})
-    void aPowerCutTakesNothingThatWasAnsweredAsSynced(Durability level) throws IOException {
+    void powerFailureLosesNoSyncedWrite(Durability level) throws IOException {
         for (int seed = 1; seed <= SEEDS; seed++) {
             long before = node.machines.get(1).publishedCount;
-            answered(level);
+            proposeUntilAcknowledged(level);
             // And something that nobody was told of.
             node.propose(1, level, 99);
-            node.groups.turns.drive();
+            node.groups.scheduler.drive();
             node.powerCut(seed);
             assertThat(node.machines.get(1).publishedCount)
                     .describedAs("seed %d", seed)
@@ -207,12 +207,12 @@ class DurabilityTest {
     /// Also the crash of an operating system: its memory is gone.
     @ParameterizedTest
     @EnumSource(names = {"QUORUM_MEMORY", "LEADER_MEMORY"})
-    void aPowerCutMayTakeTheLastOfWhatWasAnsweredFromMemory(Durability level) throws IOException {
+    void powerFailureMayLoseOnlyTheLastMemoryWrites(Durability level) throws IOException {
         boolean lost = false;
         for (int seed = 1; seed <= SEEDS; seed++) {
             long before = node.machines.get(1).publishedCount;
             long digestBefore = digest();
-            answered(level);
+            proposeUntilAcknowledged(level);
             node.powerCut(seed);
             long kept = node.machines.get(1).publishedCount - before;
             lost |= kept < COMMANDS;
@@ -232,9 +232,9 @@ class DurabilityTest {
 
     /// One voter has one disk: nothing is left, and the node does not pretend to be the old one.
     @Test
-    void aLostDiskTakesEverythingAndTheNodeIsSomebodyElse() throws IOException {
+    void lostDiskLosesEverythingAndChangesTheNodeIdentity() throws IOException {
         for (Durability level : Durability.values()) {
-            answered(level);
+            proposeUntilAcknowledged(level);
         }
         SteppedNode other =
                 new SteppedNode(new SimDisk(64 << 20), new JournalConfig(64 << 10, 0), 6);
@@ -243,14 +243,14 @@ class DurabilityTest {
     }
 
     @Test
-    void levelsAreAnsweredBesideEachOther() {
-        List<CompletableFuture<Outcome>> synced = new ArrayList<>();
-        List<CompletableFuture<Outcome>> inMemory = new ArrayList<>();
+    void mixedLevelsAreAcknowledgedIndependently() {
+        List<CompletableFuture<ProposalOutcome>> synced = new ArrayList<>();
+        List<CompletableFuture<ProposalOutcome>> inMemory = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             synced.add(node.propose(1, Durability.LEADER_FSYNC, i));
             inMemory.add(node.propose(1, Durability.QUORUM_MEMORY, i));
         }
-        node.groups.turns.drive();
+        node.groups.scheduler.drive();
         assertThat(inMemory).allMatch(CompletableFuture::isDone);
         assertThat(synced).noneMatch(CompletableFuture::isDone);
         assertThat(node.groups.group(1).status().bytesUnderWay()).isPositive();
@@ -261,24 +261,24 @@ class DurabilityTest {
     }
 
     @Test
-    void whoIsContentWithLittleIsSlowedDownAllTheSame() {
-        Outcome refused = null;
+    void backpressureAlsoAppliesToWeakLevels() {
+        ProposalOutcome rejected = null;
         // Nothing is applied meanwhile: 16 MiB under way are the most.
-        for (int i = 0; i < 400 && refused == null; i++) {
-            CompletableFuture<Outcome> told = new CompletableFuture<>();
+        for (int i = 0; i < 400 && rejected == null; i++) {
+            CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
             node.groups
                     .group(1)
                     .propose(SteppedNode.proposal(Durability.QUORUM_MEMORY, told, i, 60_000));
-            node.groups.turns.drive();
-            if (told.join() instanceof Outcome.Refused full) {
-                refused = full;
+            node.groups.scheduler.drive();
+            if (told.join() instanceof ProposalOutcome.Rejected full) {
+                rejected = full;
             }
         }
-        assertThat(refused)
+        assertThat(rejected)
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
-                        full -> assertThat(full.reason()).isEqualTo(Outcome.Reason.OVERLOADED));
-        CompletableFuture<Outcome> freed = new CompletableFuture<>();
+                        ProposalOutcome.Rejected.class,
+                        full -> assertThat(full.reason()).isEqualTo(ProposalOutcome.Reason.OVERLOADED));
+        CompletableFuture<ProposalOutcome> freed = new CompletableFuture<>();
         node.groups
                 .group(1)
                 .proposeFreeing(SteppedNode.proposal(Durability.LEADER_FSYNC, freed, 400, 60_000));
@@ -288,17 +288,17 @@ class DurabilityTest {
     }
 
     @Test
-    void nobodyIsAnsweredTwiceWhenTheGroupIsFencedInBetween() {
-        CompletableFuture<Outcome> inMemory = node.propose(1, Durability.QUORUM_MEMORY, 1);
-        CompletableFuture<Outcome> synced = node.propose(1, Durability.LEADER_FSYNC, 2);
-        node.groups.turns.drive();
+    void fencingCompletesNoProposalTwice() {
+        CompletableFuture<ProposalOutcome> inMemory = node.propose(1, Durability.QUORUM_MEMORY, 1);
+        CompletableFuture<ProposalOutcome> synced = node.propose(1, Durability.LEADER_FSYNC, 2);
+        node.groups.scheduler.drive();
         assertThat(inMemory).isDone();
-        node.machines.get(1).breaker.arm(Breaker.Part.APPLY);
-        node.groups.turns.syncJournal();
-        node.groups.turns.applyAll();
+        node.machines.get(1).faultInjector.arm(FaultInjector.Part.APPLY);
+        node.groups.scheduler.syncJournal();
+        node.groups.scheduler.applyIteration();
         node.settle();
         assertThat(inMemory.join()).isInstanceOf(Accepted.class);
-        assertThat(synced.join()).isInstanceOfAny(Accepted.class, Outcome.Unknown.class);
+        assertThat(synced.join()).isInstanceOfAny(Accepted.class, ProposalOutcome.Unknown.class);
         assertThat(node.groups.group(1).status().bytesUnderWay()).isZero();
     }
 }

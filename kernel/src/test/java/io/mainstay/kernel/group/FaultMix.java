@@ -30,10 +30,10 @@ public final class FaultMix {
     double delayMs = 20;
 
     /// Mean time between two cuts of the network.
-    int cutMs = 900;
+    int partitionMs = 900;
 
     /// Mean time between two ends of connections that are opened again at once.
-    int endMs = 500;
+    int disconnectMs = 500;
 
     /// After which the engine gives a request up that nobody answers.
     int requestMs = 200;
@@ -42,7 +42,7 @@ public final class FaultMix {
     int olderNode;
 
     /// One of the nodes is not there before everything heals.
-    boolean oneAway;
+    boolean oneNodeDown;
 
     /// Mean time between two ends of a process.
     int killMs = 3_000;
@@ -56,7 +56,7 @@ public final class FaultMix {
     /// Mean time between two stalls of a node's disk, and the longest of them.
     int stallMs = 700;
 
-    int longestStallMs = 200;
+    int maxStallMs = 200;
 
     /// The longest ordinary sync.
     double syncMs = 2;
@@ -71,13 +71,13 @@ public final class FaultMix {
     int throwMs = 1_500;
 
     /// How many nodes found the cluster; the others join it. 0 for all of them.
-    int founders;
+    int bootstrapNodes;
 
     /// Mean time between two changes of the voters of a group.
     int votersMs;
 
     /// When one of the nodes is gone for good, and the last one takes its place; 0: never.
-    int lostMs;
+    int nodeLossMs;
 
     /// How far a node's clock is off at the beginning, and how far it jumps now and then.
     int clockSkewMs = 60_000;
@@ -85,13 +85,13 @@ public final class FaultMix {
     int clockJumpMs = 5_000;
 
     /// Share of changes of term after which the node's power is cut within a moment.
-    double voteAim;
+    double powerCutAfterVoteShare;
 
     /// Bytes of a segment of the journal: no record is larger.
     int segmentBytes = 64 << 10;
 
     /// Bytes of commands under way that a group takes.
-    int underWayBytes = 1 << 20;
+    int maxPendingBytes = 1 << 20;
 
     /// Bytes of log after which a group takes a snapshot, half to one and a half times as many.
     int snapshotBytes = 20_000;
@@ -102,12 +102,12 @@ public final class FaultMix {
     private FaultMix() {}
 
     /// Everything at once.
-    public static FaultMix plain() {
+    public static FaultMix allFaults() {
         return new FaultMix();
     }
 
     /// Everything at once, but for what `change` sets.
-    static FaultMix aimed(Consumer<FaultMix> change) {
+    static FaultMix allFaultsWith(Consumer<FaultMix> change) {
         FaultMix mix = new FaultMix();
         change.accept(mix);
         return mix;
@@ -117,14 +117,14 @@ public final class FaultMix {
     ///
     /// @param opMs mean time between two operations of a group's own clients
     public static FaultMix withGoodClocks(int chaosMs, int opMs) {
-        return aimed(
+        return allFaultsWith(
                 mix -> {
                     mix.chaosMs = chaosMs;
                     mix.opMs = opMs;
                     mix.clockSkewMs = 500;
                     mix.clockJumpMs = 200;
                     mix.segmentBytes = 256 << 10;
-                    mix.underWayBytes = 100 << 10;
+                    mix.maxPendingBytes = 100 << 10;
                 });
     }
 
@@ -132,14 +132,14 @@ public final class FaultMix {
     ///
     /// @param resignMs mean time between two of them
     public static FaultMix onlyNewLeaders(int chaosMs, int resignMs) {
-        return aimed(
+        return allFaultsWith(
                 mix -> {
                     mix.heal();
                     mix.chaosMs = chaosMs;
                     mix.resignMs = resignMs;
                     mix.opMs = 100;
-                    mix.cutMs = 0;
-                    mix.endMs = 0;
+                    mix.partitionMs = 0;
+                    mix.disconnectMs = 0;
                     mix.killMs = 0;
                     mix.powerMs = 0;
                     mix.blackoutMs = 0;
@@ -157,6 +157,6 @@ public final class FaultMix {
         delayMs = 0;
         stallMs = 0;
         syncMs = 1;
-        voteAim = 0;
+        powerCutAfterVoteShare = 0;
     }
 }

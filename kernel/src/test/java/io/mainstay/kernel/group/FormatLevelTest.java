@@ -15,8 +15,8 @@ class FormatLevelTest {
 
     private static final int LATER = FormatLevel.NEWEST + 1;
 
-    private static CompletableFuture<Outcome> propose(SteppedNode node, int level) {
-        CompletableFuture<Outcome> told = new CompletableFuture<>();
+    private static CompletableFuture<ProposalOutcome> propose(SteppedNode node, int level) {
+        CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, told::complete);
         proposal.add(MachineId.PROBE, level, ByteBuffer.allocate(8).putLong(0, 7));
         node.groups.group(1).propose(proposal);
@@ -25,30 +25,30 @@ class FormatLevelTest {
     }
 
     @Test
-    void nobodyWritesWhatNotAllMembersCanRead() throws IOException {
+    void writesAboveTheClusterLevelAreRejected() throws IOException {
         SteppedNode node = new SteppedNode();
         assertThat(propose(node, LATER).join())
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        ProposalOutcome.Rejected.class,
                         refused ->
                                 assertThat(refused.message())
                                         .contains("needs format level " + LATER));
-        node.groups.writeUpTo(() -> FormatLevel.FIRST);
-        assertThat(propose(node, FormatLevel.NEWEST).join()).isInstanceOf(Outcome.Refused.class);
-        assertThat(propose(node, FormatLevel.FIRST).join()).isInstanceOf(Outcome.Applied.class);
+        node.groups.limitFormatLevel(() -> FormatLevel.FIRST);
+        assertThat(propose(node, FormatLevel.NEWEST).join()).isInstanceOf(ProposalOutcome.Rejected.class);
+        assertThat(propose(node, FormatLevel.FIRST).join()).isInstanceOf(ProposalOutcome.Applied.class);
     }
 
     @Test
-    void aCommandOfALaterReleaseWaitsForItAndLosesNothing() throws IOException {
+    void commandOfALaterReleaseBlocksTheGroupWithoutDataLoss() throws IOException {
         SteppedNode node = new SteppedNode();
-        assertThat(propose(node, 1).join()).isInstanceOf(Outcome.Applied.class);
-        node.groups.writeUpTo(() -> LATER);
-        assertThat(propose(node, LATER).join()).isInstanceOf(Outcome.Unknown.class);
+        assertThat(propose(node, 1).join()).isInstanceOf(ProposalOutcome.Applied.class);
+        node.groups.limitFormatLevel(() -> LATER);
+        assertThat(propose(node, LATER).join()).isInstanceOf(ProposalOutcome.Unknown.class);
         assertThat(node.role(1)).isEqualTo(RaftGroup.Role.FENCED);
-        assertThat(node.groups.group(1).staysFenced()).isTrue();
+        assertThat(node.groups.group(1).isPermanentlyFenced()).isTrue();
         assertThat(propose(node, 1).join())
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        ProposalOutcome.Rejected.class,
                         refused ->
                                 assertThat(refused.message())
                                         .contains("waits for a later release"));
@@ -57,14 +57,14 @@ class FormatLevelTest {
         assertThat(node.role(2)).isEqualTo(RaftGroup.Role.LEADER);
 
         node.kill();
-        assertThat(node.groups.waitsForRelease())
+        assertThat(node.groups.newerFormatError())
                 .isEqualTo(
                         "raft group 1: it is written at format level %d, this program reads levels up to %d"
                                 .formatted(LATER, FormatLevel.NEWEST));
         assertThat(node.groups.group(1).status().rebuilds()).isZero();
         assertThat(node.machines.get(1).publishedCount).isEqualTo(1);
 
-        node.readsLevel = LATER;
+        node.supportedLevel = LATER;
         node.kill();
         assertThat(node.role(1)).isEqualTo(RaftGroup.Role.LEADER);
         assertThat(node.machines.get(1).publishedCount).isEqualTo(2);
@@ -72,15 +72,15 @@ class FormatLevelTest {
 
     /// Who goes back to the release before reads the snapshots of the later one.
     @Test
-    void aSnapshotSaysNothingOfMachinesThatNotAllKnow() {
-        Machines machines = new Machines(List.of(new ProbeMachine(), new Later()));
+    void snapshotOmitsStateMachinesAboveTheClusterLevel() {
+        StateMachineSet machines = new StateMachineSet(List.of(new ProbeMachine(), new NewestLevelMachine()));
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         machines.snapshot(piece -> all.writeBytes(bytes(piece)));
-        machines.writeUpTo(() -> FormatLevel.AUTHORITIES);
+        machines.limitFormatLevel(() -> FormatLevel.AUTHORITIES);
         ByteArrayOutputStream known = new ByteArrayOutputStream();
         machines.snapshot(piece -> known.writeBytes(bytes(piece)));
         ByteArrayOutputStream before = new ByteArrayOutputStream();
-        new Machines(List.of(new ProbeMachine()))
+        new StateMachineSet(List.of(new ProbeMachine()))
                 .snapshot(piece -> before.writeBytes(bytes(piece)));
         assertThat(known.toByteArray()).isEqualTo(before.toByteArray());
         assertThat(all.size()).isGreaterThan(known.size());
@@ -94,8 +94,8 @@ class FormatLevelTest {
     }
 
     /// A machine that came with the newest level.
-    private static final class Later extends ForwardingMachine<Long, Long> {
-        Later() {
+    private static final class NewestLevelMachine extends ForwardingMachine<Long, Long> {
+        NewestLevelMachine() {
             super(new ProbeMachine());
         }
 
@@ -110,15 +110,15 @@ class FormatLevelTest {
     void entriesOfTheFirstReleaseAreRead() {
         ByteBuffer entry = ByteBuffer.allocate(13).putLong(1_700_000_000_123L).putInt(3);
         entry.put((byte) 9).flip();
-        assertThat(Entry.timeMs(entry)).isEqualTo(1_700_000_000_123L);
-        assertThat(Entry.begin(entry)).isEqualTo(3);
+        assertThat(LogEntryCodec.timeMs(entry)).isEqualTo(1_700_000_000_123L);
+        assertThat(LogEntryCodec.seekFirstCommand(entry)).isEqualTo(3);
         assertThat(entry.get()).isEqualTo((byte) 9);
 
-        ByteBuffer present = ByteBuffer.allocate(Entry.HEADER_BYTES + 1);
-        Entry.header(present, 1_700_000_000_124L, 4, 2, 77);
-        present.put(Entry.HEADER_BYTES, (byte) 8);
-        assertThat(Entry.timeMs(present)).isEqualTo(1_700_000_000_124L);
-        assertThat(Entry.begin(present)).isEqualTo(4);
+        ByteBuffer present = ByteBuffer.allocate(LogEntryCodec.HEADER_BYTES + 1);
+        LogEntryCodec.writeHeader(present, 1_700_000_000_124L, 4, 2, 77);
+        present.put(LogEntryCodec.HEADER_BYTES, (byte) 8);
+        assertThat(LogEntryCodec.timeMs(present)).isEqualTo(1_700_000_000_124L);
+        assertThat(LogEntryCodec.seekFirstCommand(present)).isEqualTo(4);
         assertThat(present.get()).isEqualTo((byte) 8);
     }
 }

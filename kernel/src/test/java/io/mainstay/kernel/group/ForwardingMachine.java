@@ -29,28 +29,28 @@ public class ForwardingMachine<C, R> implements StateMachine<C, R> {
     }
 
     @Override
-    public C decodeWithBody(int version, ByteBuffer head, long bodyAddress, int bodyBytes) {
-        return machine.decodeWithBody(version, head, bodyAddress, bodyBytes);
+    public C decodeWithPayload(int version, ByteBuffer head, long bodyAddress, int bodyBytes) {
+        return machine.decodeWithPayload(version, head, bodyAddress, bodyBytes);
     }
 
     @Override
-    public boolean holdsBody(C command) {
-        return machine.holdsBody(command);
+    public boolean retainsPayload(C command) {
+        return machine.retainsPayload(command);
     }
 
     @Override
-    public long bodiesNeededFrom() {
-        return machine.bodiesNeededFrom();
+    public long payloadsNeededFrom() {
+        return machine.payloadsNeededFrom();
     }
 
     @Override
-    public void bodies(long from, long to, BodySink sink) {
-        machine.bodies(from, to, sink);
+    public void forEachPayload(long from, long to, PayloadSink sink) {
+        machine.forEachPayload(from, to, sink);
     }
 
     @Override
-    public long bodyBytes() {
-        return machine.bodyBytes();
+    public long livePayloadBytes() {
+        return machine.livePayloadBytes();
     }
 
     @Override
@@ -69,8 +69,8 @@ public class ForwardingMachine<C, R> implements StateMachine<C, R> {
     }
 
     @Override
-    public @Nullable Frozen frozen() {
-        return machine.frozen();
+    public @Nullable FrozenState frozenState() {
+        return machine.frozenState();
     }
 
     @Override
@@ -79,13 +79,13 @@ public class ForwardingMachine<C, R> implements StateMachine<C, R> {
     }
 
     @Override
-    public @Nullable String folder() {
-        return machine.folder();
+    public @Nullable String filesDirectory() {
+        return machine.filesDirectory();
     }
 
     @Override
-    public void snapshotDurable() {
-        machine.snapshotDurable();
+    public void onSnapshotDurable() {
+        machine.onSnapshotDurable();
     }
 
     @Override

@@ -14,25 +14,25 @@ import java.util.random.RandomGenerator;
 public final class KernelSimulation {
 
     private static final int GROUPS = 4;
-    private static final long LIMIT_TO_CONVERGE = 60_000 * SimScheduler.MS;
+    private static final long CONVERGENCE_TIMEOUT_NANOS = 60_000 * SimScheduler.MS;
 
     final SimScheduler scheduler = new SimScheduler();
     final int nodes;
     final int groupCount = GROUPS;
     final SimChecker checker;
     final SimNetwork network;
-    final Workload workload;
-    final Plant plant;
+    final SimWorkload workload;
+    final PlantedBug plant;
     final FaultMix mix;
 
     private final RandomGenerator random;
-    private final List<SimMember> members = new ArrayList<>();
+    private final List<SimNode> members = new ArrayList<>();
     private final List<SimClients> clients = new ArrayList<>();
     private boolean healed;
 
-    final LostMachine lost = new LostMachine(this);
+    final NodeLossScenario nodeLoss = new NodeLossScenario(this);
 
-    private KernelSimulation(long seed, int nodes, FaultMix mix, Workload workload, Plant plant) {
+    private KernelSimulation(long seed, int nodes, FaultMix mix, SimWorkload workload, PlantedBug plant) {
         this.random = new SplittableRandom(seed);
         this.nodes = nodes;
         this.checker = new SimChecker(GROUPS, workload);
@@ -41,7 +41,7 @@ public final class KernelSimulation {
         this.plant = plant;
         this.network = new SimNetwork(scheduler, fork(), mix, checker.counts, nodes);
         for (int id = 1; id <= nodes; id++) {
-            SimMember member = new SimMember(id, this, fork());
+            SimNode member = new SimNode(id, this, fork());
             members.add(member);
             network.add(member);
         }
@@ -62,7 +62,7 @@ public final class KernelSimulation {
     /// Runs one seed to its end.
     ///
     /// @throws SimulationFailure if something happened that must not
-    static Report run(long seed, int nodes, FaultMix mix, Workload workload, Plant plant) {
+    static Report run(long seed, int nodes, FaultMix mix, SimWorkload workload, PlantedBug plant) {
         KernelSimulation simulation = new KernelSimulation(seed, nodes, mix, workload, plant);
         try (QuietLog quiet = new QuietLog()) {
             simulation.run();
@@ -80,105 +80,105 @@ public final class KernelSimulation {
     }
 
     private void run() throws IOException {
-        for (SimMember member : members) {
-            if (!mix.oneAway || member.id < nodes) {
+        for (SimNode member : members) {
+            if (!mix.oneNodeDown || member.id < nodes) {
                 member.start();
             }
         }
-        clients.forEach(SimClients::begin);
-        plan(mix.cutMs, this::cut);
-        plan(mix.killMs, () -> crash(anyone(), false));
-        plan(mix.powerMs, () -> crash(anyone(), true));
-        plan(mix.blackoutMs, () -> members.forEach(member -> crash(member, true)));
-        plan(mix.stallMs, () -> anyone().stall(random.nextInt(mix.longestStallMs)));
-        plan(mix.resignMs, this::resign);
-        plan(mix.throwMs, this::breakSomething);
-        plan(mix.endMs, network::endConnections);
-        plan(mix.votersMs, this::changeVoters);
-        plan(4_000, () -> anyone().clock.set(random.nextInt(-mix.clockJumpMs, mix.clockJumpMs)));
-        if (mix.lostMs > 0) {
-            lost.plan(1 + random.nextInt(nodes - 1), mix.lostMs * SimScheduler.MS);
+        clients.forEach(SimClients::start);
+        scheduleFault(mix.partitionMs, this::partition);
+        scheduleFault(mix.killMs, () -> crash(randomNode(), false));
+        scheduleFault(mix.powerMs, () -> crash(randomNode(), true));
+        scheduleFault(mix.blackoutMs, () -> members.forEach(member -> crash(member, true)));
+        scheduleFault(mix.stallMs, () -> randomNode().stall(random.nextInt(mix.maxStallMs)));
+        scheduleFault(mix.resignMs, this::resign);
+        scheduleFault(mix.throwMs, this::injectException);
+        scheduleFault(mix.disconnectMs, network::dropConnections);
+        scheduleFault(mix.votersMs, this::changeVoters);
+        scheduleFault(4_000, () -> randomNode().clock.set(random.nextInt(-mix.clockJumpMs, mix.clockJumpMs)));
+        if (mix.nodeLossMs > 0) {
+            nodeLoss.schedule(1 + random.nextInt(nodes - 1), mix.nodeLossMs * SimScheduler.MS);
         }
         long end = mix.chaosMs * SimScheduler.MS;
         while (scheduler.step(end)) {
             // Each event checks what it touches.
         }
         heal();
-        converge(scheduler.now() + LIMIT_TO_CONVERGE);
+        converge(scheduler.now() + CONVERGENCE_TIMEOUT_NANOS);
     }
 
-    private void plan(int meanMs, Runnable fault) {
+    private void scheduleFault(int meanMs, Runnable fault) {
         if (meanMs <= 0) {
             return;
         }
         double ms = -Math.log(1 - random.nextDouble()) * meanMs;
-        scheduler.in(
+        scheduler.schedule(
                 (long) (ms * SimScheduler.MS),
                 () -> {
                     if (!healed) {
                         fault.run();
-                        plan(meanMs, fault);
+                        scheduleFault(meanMs, fault);
                     }
                 });
     }
 
-    private SimMember anyone() {
+    private SimNode randomNode() {
         return members.get(random.nextInt(members.size()));
     }
 
-    SimMember member(int id) {
+    SimNode node(int id) {
         return members.get(id - 1);
     }
 
-    boolean healed() {
+    boolean isHealed() {
         return healed;
     }
 
-    private void cut() {
-        network.cutSomething();
-        scheduler.in(random.nextInt(1_200) * SimScheduler.MS, network::mend);
+    private void partition() {
+        network.partitionRandomly();
+        scheduler.schedule(random.nextInt(1_200) * SimScheduler.MS, network::heal);
     }
 
-    void crash(SimMember member, boolean powerCut) {
+    void crash(SimNode member, boolean powerCut) {
         if (!member.up) {
             return;
         }
         if (!powerCut && random.nextInt(6) == 0) {
-            guarded(member::stop);
+            runUnchecked(member::stop);
         } else {
             member.crash(powerCut);
         }
         if (!powerCut) {
-            network.refuses(member);
+            network.refuseConnections(member);
         }
-        scheduler.in((5 + random.nextInt(400)) * SimScheduler.MS, () -> restart(member));
+        scheduler.schedule((5 + random.nextInt(400)) * SimScheduler.MS, () -> restart(member));
     }
 
-    private void restart(SimMember member) {
-        if (!member.up && !lost.is(member.id)) {
-            guarded(member::start);
+    private void restart(SimNode member) {
+        if (!member.up && !nodeLoss.isLost(member.id)) {
+            runUnchecked(member::start);
         }
     }
 
-    private static void guarded(InOut body) {
+    private static void runUnchecked(IoTask task) {
         try {
-            body.run();
+            task.run();
         } catch (IOException e) {
             throw new SimulationFailure("a start or a stop failed: " + e.getMessage(), e);
         }
     }
 
-    private interface InOut {
+    private interface IoTask {
         void run() throws IOException;
     }
 
     /// Some groups go to whoever is next, which is to have everything by then, others to whoever has most.
     private void resign() {
-        SimMember member = anyone();
+        SimNode member = randomNode();
         int group = random.nextInt(GROUPS);
         if (member.up) {
             RaftGroups groups = member.groups;
-            groups.onDriver(
+            groups.runOnDriver(
                     () -> {
                         var client = groups.engine(group).client();
                         var quorum = EngineAccess.quorum(client);
@@ -200,23 +200,23 @@ public final class KernelSimulation {
         int group = random.nextInt(GROUPS);
         int node = 1 + random.nextInt(nodes);
         boolean fewer = random.nextInt(3) == 0;
-        for (SimMember member : members) {
+        for (SimNode member : members) {
             if (!member.up || member.group(group).leaderTerm < 0) {
                 continue;
             }
-            member.groups.onDriver(
+            member.groups.runOnDriver(
                     () -> {
                         GroupEngine engine = member.groups.engine(group);
-                        if (engine.group().fenced()) {
+                        if (engine.group().isFenced()) {
                             return;
                         }
                         List<Integer> voters = engine.group().status().voters();
                         Uuid directory = new Uuid(77, node);
                         var changed =
                                 !voters.contains(node)
-                                        ? engine.membership().add(node, directory)
+                                        ? engine.membership().addVoter(node, directory)
                                         : fewer && voters.size() > 2
-                                                ? engine.membership().remove(node, directory)
+                                                ? engine.membership().removeVoter(node, directory)
                                                 : CompletableFuture.completedFuture("");
                         changed.thenAccept(
                                 word -> checker.counts.voterChanges += word.isEmpty() ? 1 : 0);
@@ -225,18 +225,18 @@ public final class KernelSimulation {
         }
     }
 
-    private void breakSomething() {
-        Breaker.Part[] parts = Breaker.Part.values();
-        anyone().breakPart(random.nextInt(GROUPS), parts[random.nextInt(parts.length)]);
+    private void injectException() {
+        FaultInjector.Part[] parts = FaultInjector.Part.values();
+        randomNode().injectFault(random.nextInt(GROUPS), parts[random.nextInt(parts.length)]);
     }
 
     private void heal() {
         healed = true;
-        members.forEach(member -> member.breakers.forEach(Breaker::disarm));
+        members.forEach(member -> member.faultInjectors.forEach(FaultInjector::disarm));
         mix.heal();
-        network.mend();
+        network.heal();
         members.forEach(this::restart);
-        workload.healed();
+        workload.onHealed();
     }
 
     private void converge(long limit) {
@@ -247,22 +247,22 @@ public final class KernelSimulation {
             }
             boolean all = true;
             for (SimClients group : clients) {
-                all &= group.converged() && group.allAnswered();
+                all &= group.hasConverged() && group.areAllCompleted();
             }
-            for (SimMember member : members) {
+            for (SimNode member : members) {
                 // No reservation for a large command is left behind.
-                all &= lost.is(member.id) || member.group(0).largeCommands().reservedBytes() == 0;
+                all &= nodeLoss.isLost(member.id) || member.group(0).largeCommands().reservedBytes() == 0;
             }
-            if (all && (mix.lostMs == 0 || lost.isReplaced()) && workload.settled()) {
+            if (all && (mix.nodeLossMs == 0 || nodeLoss.isReplaced()) && workload.isSettled()) {
                 members.stream()
-                        .filter(member -> !lost.is(member.id))
-                        .forEach(SimMember::checkBodies);
+                        .filter(member -> !nodeLoss.isLost(member.id))
+                        .forEach(SimNode::checkPayloads);
                 return;
             }
         }
         StringBuilder states = new StringBuilder();
-        for (SimMember member : members) {
-            for (int group = 0; !lost.is(member.id) && group < GROUPS; group++) {
+        for (SimNode member : members) {
+            for (int group = 0; !nodeLoss.isLost(member.id) && group < GROUPS; group++) {
                 var client = member.groups.engine(group).client();
                 states.append(
                         "%n  node %d %s %s"
@@ -276,7 +276,7 @@ public final class KernelSimulation {
                 "the members did not converge after healing, or something was not answered"
                         + states
                         + "%n".formatted()
-                        + workload.unsettled(),
+                        + workload.describePendingWork(),
                 null);
     }
 }

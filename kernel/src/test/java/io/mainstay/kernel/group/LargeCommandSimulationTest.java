@@ -41,14 +41,14 @@ class LargeCommandSimulationTest {
     }
 
     @Test
-    void newMembersReceiveEveryChunk() {
+    void newReplicasReceiveEveryChunk() {
         SimChecker.Counts total =
                 run(
                         "newMembersReceiveEveryChunk",
                         2,
                         4,
                         mix -> {
-                            mix.founders = 1;
+                            mix.bootstrapNodes = 1;
                             mix.votersMs = 150;
                         });
         assertThat(total.large).isPositive();
@@ -56,49 +56,49 @@ class LargeCommandSimulationTest {
     }
 
     @Test
-    void aMachineThatNamesOnlyTheStartOfABodyIsDetected() {
+    void machineThatReportsOnlyTheStartOfAPayloadIsDetected() {
         String failure =
-                Simulations.firstFailure(
-                        1, 1, () -> mix(_ -> {}), () -> new LargeWorkload(StartsOnly::new));
+                SimulationRunner.firstFailure(
+                        1, 1, () -> mix(_ -> {}), () -> new LargeWorkload(StartOnlyMachine::new));
         assertThat(failure).contains("does not name a large body");
     }
 
     private static SimChecker.Counts run(
             String test, int seeds, int nodes, Consumer<FaultMix> change) {
-        return Simulations.run(
+        return SimulationRunner.run(
                 "kernel LargeCommandSimulationTest#" + test,
                 seeds,
                 nodes,
                 () -> mix(change),
-                () -> new LargeWorkload(Shelf::new),
-                Plant.NONE);
+                () -> new LargeWorkload(PayloadMachine::new),
+                PlantedBug.NONE);
     }
 
     private static FaultMix mix(Consumer<FaultMix> change) {
-        return FaultMix.aimed(change.andThen(mix -> mix.chunkBytes = CHUNK_BYTES));
+        return FaultMix.allFaultsWith(change.andThen(mix -> mix.chunkBytes = CHUNK_BYTES));
     }
 
     /// A planted bug: names only bodies that begin in the range.
-    private static final class StartsOnly extends ForwardingMachine<Shelf.Command, Long> {
+    private static final class StartOnlyMachine extends ForwardingMachine<PayloadMachine.Command, Long> {
 
-        StartsOnly() {
-            super(new Shelf());
+        StartOnlyMachine() {
+            super(new PayloadMachine());
         }
 
         @Override
-        public void bodies(long from, long to, BodySink sink) {
-            machine.bodies(
+        public void forEachPayload(long from, long to, PayloadSink sink) {
+            machine.forEachPayload(
                     from,
                     to,
                     (address, bytes) -> {
                         if (address >= from) {
-                            sink.body(address, bytes);
+                            sink.accept(address, bytes);
                         }
                     });
         }
     }
 
-    private record LargeWorkload(Supplier<StateMachine<?, ?>> machine) implements Workload {
+    private record LargeWorkload(Supplier<StateMachine<?, ?>> machine) implements SimWorkload {
 
         private static final int KEPT = 10;
 
@@ -111,7 +111,7 @@ class LargeCommandSimulationTest {
         public Command command(int group, long number, RandomGenerator random) {
             byte[] body = new byte[1 + random.nextInt(400)];
             random.nextBytes(body);
-            return new Command(MachineId.QUEUES, 1, Shelf.put(number, KEPT, body));
+            return new Command(MachineId.QUEUES, 1, PayloadMachine.put(number, KEPT, body));
         }
 
         @Override
@@ -126,10 +126,10 @@ class LargeCommandSimulationTest {
             ByteBuffer payload = ByteBuffer.wrap(bytes);
             ByteBuffer head = ByteBuffer.allocate(0);
             if (random.nextBoolean()) {
-                head = Shelf.putHead(number, KEPT, payload);
+                head = PayloadMachine.putHead(number, KEPT, payload);
             } else {
                 // The checker compares a checksum of all bytes that the machine gets.
-                payload.duplicate().put(Shelf.take(number));
+                payload.duplicate().put(PayloadMachine.remove(number));
             }
             return new Large(new Command(MachineId.QUEUES, 1, head), payload);
         }

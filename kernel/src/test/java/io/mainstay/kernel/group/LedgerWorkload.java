@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /// A machine that remembers how many commands it saw, in which order and when.
-public final class LedgerWorkload implements Workload {
+public final class LedgerWorkload implements SimWorkload {
 
     @Override
     public List<StateMachine<?, ?>> machines(SimHost host, int group) {
@@ -41,7 +41,7 @@ public final class LedgerWorkload implements Workload {
         }
 
         @Override
-        public boolean isQuick(ByteBuffer command) {
+        public boolean isCheapToApply(ByteBuffer command) {
             return command.getLong(command.position()) % 4 != 0;
         }
 

@@ -25,31 +25,31 @@ class PlantedBugsTest {
     private static final Map<Bug, Integer> FIRST_SEEDS =
             Map.of(
                     Bug.FETCH_REQUESTS_NOT_HELD, 3,
-                    Bug.UNSYNCED_HIGH_WATERMARK_TOLD, 54,
+                    Bug.UNSYNCED_HIGH_WATERMARK_SENT, 54,
                     Bug.BATCHES_BEFORE_THEIR_TERM_IS_SYNCED, 76,
-                    Bug.MEMORY_SHOWN_BY_EVERY_LEADER, 6,
+                    Bug.UNSYNCED_APPLIED_BY_EVERY_LEADER, 6,
                     Bug.VOTES_NOT_HELD, 6);
 
     private static FaultMix slowDisks() {
-        return FaultMix.aimed(
+        return FaultMix.allFaultsWith(
                 mix -> {
                     mix.chaosMs = 5_000;
                     mix.stallMs = 250;
-                    mix.longestStallMs = 150;
+                    mix.maxStallMs = 150;
                     mix.syncMs = 12;
                     mix.powerMs = 700;
                     mix.blackoutMs = 900;
-                    mix.cutMs = 600;
+                    mix.partitionMs = 600;
                 });
     }
 
     private static FaultMix memory() {
-        return FaultMix.aimed(
+        return FaultMix.allFaultsWith(
                 mix -> {
                     mix.chaosMs = 5_000;
                     mix.memoryShare = 0.6;
                     mix.stallMs = 250;
-                    mix.longestStallMs = 150;
+                    mix.maxStallMs = 150;
                     mix.syncMs = 12;
                     mix.powerMs = 400;
                     mix.killMs = 0;
@@ -59,30 +59,30 @@ class PlantedBugsTest {
 
     /// All lose power while one follower alone has synced an entry: the leader's disk stalls, and the other follower is cut off or stalls, too.
     private static FaultMix memoryOfSlowDisks() {
-        return FaultMix.aimed(
+        return FaultMix.allFaultsWith(
                 mix -> {
                     mix.chaosMs = 15_000;
                     mix.opMs = 30;
                     mix.submitShare = 0;
                     mix.memoryShare = 1;
                     mix.stallMs = 200;
-                    mix.longestStallMs = 400;
+                    mix.maxStallMs = 400;
                     mix.blackoutMs = 800;
-                    mix.cutMs = 400;
+                    mix.partitionMs = 400;
                     mix.powerMs = 0;
                     mix.killMs = 0;
                     mix.throwMs = 0;
                     mix.resignMs = 0;
-                    mix.endMs = 0;
+                    mix.disconnectMs = 0;
                     mix.snapshotBytes = 200_000;
                 });
     }
 
     private static FaultMix votes() {
-        return FaultMix.aimed(
+        return FaultMix.allFaultsWith(
                 mix -> {
                     mix.chaosMs = 6_000;
-                    mix.voteAim = 0.25;
+                    mix.powerCutAfterVoteShare = 0.25;
                     mix.resignMs = 250;
                     mix.powerMs = 3_000;
                     mix.blackoutMs = 0;
@@ -99,7 +99,7 @@ class PlantedBugsTest {
     }
 
     private static FaultMix restarts() {
-        return FaultMix.aimed(
+        return FaultMix.allFaultsWith(
                 mix -> {
                     mix.chaosMs = 5_000;
                     mix.killMs = 500;
@@ -107,99 +107,99 @@ class PlantedBugsTest {
     }
 
     /// Leaders that are cut off with entries of their own, and few snapshots that would replace those.
-    private static FaultMix divergence() {
-        return FaultMix.aimed(
+    private static FaultMix divergentLogs() {
+        return FaultMix.allFaultsWith(
                 mix -> {
                     mix.chaosMs = 5_000;
                     mix.killMs = 500;
-                    mix.cutMs = 250;
+                    mix.partitionMs = 250;
                     mix.snapshotBytes = 200_000;
                 });
     }
 
-    private static FaultMix readsWhileCut() {
-        return FaultMix.aimed(
+    private static FaultMix readsDuringPartitions() {
+        return FaultMix.allFaultsWith(
                 mix -> {
-                    mix.cutMs = 300;
+                    mix.partitionMs = 300;
                     mix.readShare = 0.6;
                 });
     }
 
     /// Nodes that pass commands on while leaders change, and seldom need a snapshot.
     private static FaultMix forwarding() {
-        return FaultMix.aimed(
+        return FaultMix.allFaultsWith(
                 mix -> {
                     mix.chaosMs = 5_000;
                     mix.submitShare = 0.9;
                     mix.resignMs = 300;
-                    mix.cutMs = 400;
+                    mix.partitionMs = 400;
                     mix.snapshotBytes = 500_000;
                 });
     }
 
     /// One node begins, and the others join it.
     private static FaultMix joining() {
-        return FaultMix.aimed(
+        return FaultMix.allFaultsWith(
                 mix -> {
-                    mix.founders = 1;
+                    mix.bootstrapNodes = 1;
                     mix.votersMs = 150;
                 });
     }
 
     enum Bug {
-        FETCH_REQUESTS_NOT_HELD(30, PlantedBugsTest::slowDisks, Plants::fetchRequestsNotHeld),
-        UNSYNCED_HIGH_WATERMARK_TOLD(
-                100, PlantedBugsTest::slowDisks, Plants::unsyncedHighWatermarkTold),
+        FETCH_REQUESTS_NOT_HELD(30, PlantedBugsTest::slowDisks, PlantedBugs::fetchRequestsNotHeld),
+        UNSYNCED_HIGH_WATERMARK_SENT(
+                100, PlantedBugsTest::slowDisks, PlantedBugs::unsyncedHighWatermarkSent),
         BATCHES_BEFORE_THEIR_TERM_IS_SYNCED(
-                200, PlantedBugsTest::votes, Plants::batchesBeforeTheirTermIsSynced),
-        OUTCOMES_NOT_HELD(20, 1, PlantedBugsTest::slowDisks, Plants::outcomesNotHeld),
+                200, PlantedBugsTest::votes, PlantedBugs::batchesBeforeTheirTermIsSynced),
+        OUTCOMES_NOT_HELD(20, 1, PlantedBugsTest::slowDisks, PlantedBugs::outcomesNotHeld),
         SNAPSHOTS_NOT_HELD(
-                60, 1, PlantedBugsTest::memory, Plants::snapshotsNotHeld, ShelfWorkload::new),
-        SNAPSHOTS_TAKEN_OVER_WITHOUT_BODIES(
+                60, 1, PlantedBugsTest::memory, PlantedBugs::snapshotsNotHeld, PayloadWorkload::new),
+        SNAPSHOTS_INSTALLED_WITHOUT_PAYLOADS(
                 10,
                 3,
-                FaultMix::plain,
-                Plants::snapshotsTakenOverWithoutBodies,
-                ShelfWorkload::new),
-        MEMORY_SHOWN_BY_EVERY_LEADER(
-                100, PlantedBugsTest::memoryOfSlowDisks, Plants::memoryShownByEveryLeader),
-        VOTES_NOT_HELD(40, PlantedBugsTest::votesOnSlowDisks, Plants::votesNotHeld),
-        READS_NOT_CONFIRMED(60, PlantedBugsTest::readsWhileCut, Plants::readsNotConfirmed),
-        ELECTION_STATE_NOT_WRITTEN(60, PlantedBugsTest::votes, Plants::electionStateNotWritten),
+                FaultMix::allFaults,
+                PlantedBugs::snapshotsInstalledWithoutPayloads,
+                PayloadWorkload::new),
+        UNSYNCED_APPLIED_BY_EVERY_LEADER(
+                100, PlantedBugsTest::memoryOfSlowDisks, PlantedBugs::unsyncedAppliedByEveryLeader),
+        VOTES_NOT_HELD(40, PlantedBugsTest::votesOnSlowDisks, PlantedBugs::votesNotHeld),
+        READS_NOT_CONFIRMED(60, PlantedBugsTest::readsDuringPartitions, PlantedBugs::readsNotConfirmed),
+        ELECTION_STATE_NOT_WRITTEN(60, PlantedBugsTest::votes, PlantedBugs::electionStateNotWritten),
         ELECTION_STATE_SOMETIMES_LOST(
-                100, PlantedBugsTest::votes, Plants::electionStateSometimesLost),
-        VOTE_FORGOTTEN_AT_START(100, PlantedBugsTest::votes, Plants::voteForgottenAtStart),
-        TRUNCATION_FORGOTTEN(60, PlantedBugsTest::divergence, Plants::truncationForgotten),
-        TRUNCATION_NOT_WRITTEN(60, PlantedBugsTest::divergence, Plants::truncationNotWritten),
+                100, PlantedBugsTest::votes, PlantedBugs::electionStateSometimesLost),
+        VOTE_FORGOTTEN_AT_START(100, PlantedBugsTest::votes, PlantedBugs::voteForgottenAtStart),
+        TRUNCATION_FORGOTTEN(60, PlantedBugsTest::divergentLogs, PlantedBugs::truncationForgotten),
+        TRUNCATION_NOT_WRITTEN(60, PlantedBugsTest::divergentLogs, PlantedBugs::truncationNotWritten),
         PREFIX_DELETED_BEYOND_SNAPSHOT(
-                10, PlantedBugsTest::restarts, Plants::prefixDeletedBeyondSnapshot),
-        FORWARDED_TAKEN_IN_ANY_TERM(
-                30, PlantedBugsTest::forwarding, Plants::forwardedTakenInAnyTerm),
-        FORWARDED_TAKEN_TWICE(10, PlantedBugsTest::forwarding, Plants::forwardedTakenTwice),
-        SENT_AGAIN_TOO_EARLY(10, PlantedBugsTest::forwarding, Plants::sentAgainTooEarly),
-        JOINER_FOUNDS_ITS_OWN(10, PlantedBugsTest::joining, Plants::joinerFoundsItsOwn),
-        ANSWERED_BEFORE_THE_MAJORITY(10, FaultMix::plain, Plants::answeredBeforeTheMajority),
-        STAMPS_OF_THE_LEADERS_OWN_CLOCK(10, FaultMix::plain, Plants::stampsOfTheLeadersOwnClock),
-        CLOCK_READ_IN_APPLY(5, FaultMix::plain, Plants::clockReadInApply),
+                10, PlantedBugsTest::restarts, PlantedBugs::prefixDeletedBeyondSnapshot),
+        FORWARDED_ACCEPTED_IN_ANY_TERM(
+                30, PlantedBugsTest::forwarding, PlantedBugs::forwardedAcceptedInAnyTerm),
+        FORWARDED_ACCEPTED_TWICE(10, PlantedBugsTest::forwarding, PlantedBugs::forwardedAcceptedTwice),
+        RESENT_TOO_EARLY(10, PlantedBugsTest::forwarding, PlantedBugs::resentTooEarly),
+        JOINER_BOOTSTRAPS_ITS_OWN_CLUSTER(10, PlantedBugsTest::joining, PlantedBugs::joinerBootstrapsItsOwnCluster),
+        ACKNOWLEDGED_BEFORE_THE_MAJORITY(10, FaultMix::allFaults, PlantedBugs::acknowledgedBeforeTheMajority),
+        TIMESTAMPS_FROM_THE_WALL_CLOCK(10, FaultMix::allFaults, PlantedBugs::timestampsFromTheWallClock),
+        CLOCK_READ_IN_APPLY(5, FaultMix::allFaults, PlantedBugs::clockReadInApply),
         SNAPSHOT_WITHOUT_ITS_LAST_ENTRY(
-                10, PlantedBugsTest::restarts, Plants::snapshotWithoutItsLastEntry),
+                10, PlantedBugsTest::restarts, PlantedBugs::snapshotWithoutItsLastEntry),
         APPLIED_TWICE_AFTER_RESTART(
-                10, PlantedBugsTest::restarts, Plants::appliedTwiceAfterRestart),
-        DISK_THAT_LIES(20, FaultMix::plain, Plants::diskThatLies),
-        MOVED_BODIES_SOMETIMES_LOST(
-                10, 1, FaultMix::plain, Plants::movedBodiesSometimesLost, ShelfWorkload::new);
+                10, PlantedBugsTest::restarts, PlantedBugs::appliedTwiceAfterRestart),
+        DISK_THAT_LIES(20, FaultMix::allFaults, PlantedBugs::diskThatLies),
+        RELOCATED_PAYLOADS_SOMETIMES_LOST(
+                10, 1, FaultMix::allFaults, PlantedBugs::relocatedPayloadsSometimesLost, PayloadWorkload::new);
 
         final int seeds;
         final int nodes;
         final Supplier<FaultMix> mix;
-        final Supplier<Plant> plant;
-        final Supplier<Workload> workload;
+        final Supplier<PlantedBug> plant;
+        final Supplier<SimWorkload> workload;
 
-        Bug(int seeds, Supplier<FaultMix> mix, Supplier<Plant> plant) {
+        Bug(int seeds, Supplier<FaultMix> mix, Supplier<PlantedBug> plant) {
             this(seeds, 3, mix, plant);
         }
 
-        Bug(int seeds, int nodes, Supplier<FaultMix> mix, Supplier<Plant> plant) {
+        Bug(int seeds, int nodes, Supplier<FaultMix> mix, Supplier<PlantedBug> plant) {
             this(seeds, nodes, mix, plant, LedgerWorkload::new);
         }
 
@@ -207,8 +207,8 @@ class PlantedBugsTest {
                 int seeds,
                 int nodes,
                 Supplier<FaultMix> mix,
-                Supplier<Plant> plant,
-                Supplier<Workload> workload) {
+                Supplier<PlantedBug> plant,
+                Supplier<SimWorkload> workload) {
             this.workload = workload;
             this.seeds = seeds;
             this.nodes = nodes;
@@ -219,7 +219,7 @@ class PlantedBugsTest {
 
     @ParameterizedTest
     @EnumSource
-    void isFound(Bug bug) {
+    void isDetected(Bug bug) {
         // To try one of them.
         assumeTrue(bug.name().matches(System.getProperty("mainstay.bug", ".*")));
         int first = LONG ? 1 : FIRST_SEEDS.getOrDefault(bug, 1);
@@ -232,16 +232,16 @@ class PlantedBugsTest {
                 System.out.printf(
                         "%s: seed %d: %s%n",
                         bug, seed, found.getMessage().lines().findFirst().orElse(""));
-                greenWithout(bug, seed);
+                assertPassesWithout(bug, seed);
                 return;
             }
         }
         throw new AssertionError(bug + " was not found within " + bug.seeds + " seeds");
     }
 
-    private static void greenWithout(Bug bug, int failedSeed) {
+    private static void assertPassesWithout(Bug bug, int failedSeed) {
         for (int seed = LONG ? 1 : failedSeed; seed <= failedSeed; seed++) {
-            KernelSimulation.run(seed, bug.nodes, bug.mix.get(), bug.workload.get(), Plant.NONE);
+            KernelSimulation.run(seed, bug.nodes, bug.mix.get(), bug.workload.get(), PlantedBug.NONE);
         }
     }
 }

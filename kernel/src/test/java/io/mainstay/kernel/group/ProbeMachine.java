@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 /// Remembers how many commands it was given, and a digest of them in order.
 final class ProbeMachine implements StateMachine<Long, Long> {
 
-    final Breaker breaker = new Breaker(() -> {});
+    final FaultInjector faultInjector = new FaultInjector(() -> {});
     private long count;
     private long digest;
     private long lastTimeMs;
@@ -13,7 +13,7 @@ final class ProbeMachine implements StateMachine<Long, Long> {
     volatile long publishedCount;
 
     /// The checksum of the last command if it was a large one.
-    volatile long largeCommandName;
+    volatile long largeCommandChecksum;
 
     /// Bytes by which snapshots are larger than they need to be.
     int snapshotPadding;
@@ -24,21 +24,21 @@ final class ProbeMachine implements StateMachine<Long, Long> {
     }
 
     /// The highest level that it knows.
-    int readsLevel = FormatLevel.NEWEST;
+    int supportedLevel = FormatLevel.NEWEST;
 
     @Override
     public Long decode(int version, ByteBuffer command) {
-        if (version > readsLevel) {
+        if (version > supportedLevel) {
             throw new NewerFormatException(version);
         }
-        largeCommandName =
-                command.remaining() > Proposal.MAX_BYTES ? WatchedMachine.nameOf(command) : 0;
+        largeCommandChecksum =
+                command.remaining() > Proposal.MAX_BYTES ? CheckedMachine.idOf(command) : 0;
         return command.getLong();
     }
 
     /// All but negative ones.
     @Override
-    public boolean isQuick(ByteBuffer command) {
+    public boolean isCheapToApply(ByteBuffer command) {
         return command.getLong(command.position()) >= 0;
     }
 
@@ -53,20 +53,20 @@ final class ProbeMachine implements StateMachine<Long, Long> {
         lastTimeMs = timeMs;
         count++;
         digest = digest * 31 + command;
-        breaker.pass(Breaker.Part.APPLY);
+        faultInjector.throwIfArmed(FaultInjector.Part.APPLY);
         return Applied.of(count);
     }
 
     @Override
     public void publish(long appliedOffset) {
-        breaker.pass(Breaker.Part.PUBLISH);
+        faultInjector.throwIfArmed(FaultInjector.Part.PUBLISH);
         published = appliedOffset;
         publishedCount = count;
     }
 
     @Override
     public void snapshot(SnapshotSink sink) {
-        breaker.pass(Breaker.Part.SNAPSHOT);
+        faultInjector.throwIfArmed(FaultInjector.Part.SNAPSHOT);
         sink.write(
                 ByteBuffer.allocate(24 + snapshotPadding)
                         .putLong(count)
@@ -77,7 +77,7 @@ final class ProbeMachine implements StateMachine<Long, Long> {
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        breaker.pass(Breaker.Part.RESTORE);
+        faultInjector.throwIfArmed(FaultInjector.Part.RESTORE);
         count = section.getLong();
         digest = section.getLong();
         lastTimeMs = section.getLong();

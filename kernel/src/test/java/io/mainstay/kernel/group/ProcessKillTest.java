@@ -28,7 +28,7 @@ class ProcessKillTest {
 
     @ParameterizedTest
     @EnumSource
-    void aKilledProcessHasLostNothingThatItAnswered(Durability level) throws Exception {
+    void killedProcessLosesNoAcknowledgedWrite(Durability level) throws Exception {
         SplittableRandom random = new SplittableRandom(level.ordinal());
         String word =
                 switch (level) {
@@ -37,14 +37,14 @@ class ProcessKillTest {
                 };
         long answered = 0;
         for (int round = 0; round < ROUNDS; round++) {
-            List<String> lines = answersUntilKilled(level, 200 + random.nextInt(3_000));
+            List<String> lines = outcomesUntilKilled(level, 200 + random.nextInt(3_000));
             assertThat(lines).allMatch(word::equals);
             answered += lines.size();
-            assertThat(kept()).isGreaterThanOrEqualTo(answered);
+            assertThat(survivingCommands()).isGreaterThanOrEqualTo(answered);
         }
     }
 
-    private List<String> answersUntilKilled(Durability level, int wanted) throws Exception {
+    private List<String> outcomesUntilKilled(Durability level, int wanted) throws Exception {
         String classPath =
                 System.getProperty(
                         "surefire.test.class.path", System.getProperty("java.class.path"));
@@ -55,7 +55,7 @@ class ProcessKillTest {
                                 "-XX:+UseSerialGC",
                                 "-cp",
                                 classPath,
-                                AcceptingProcess.class.getName(),
+                                ProposingProcess.class.getName(),
                                 directory.toString(),
                                 level.name())
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -81,13 +81,13 @@ class ProcessKillTest {
         return lines;
     }
 
-    private long kept() throws IOException, InterruptedException {
+    private long survivingCommands() throws IOException, InterruptedException {
         Platform platform = RealPlatform.at(directory);
         List<ProbeMachine> machines = new ArrayList<>();
-        try (SegmentedJournal journal = SegmentedJournal.open(AcceptingProcess.JOURNAL, platform);
+        try (SegmentedJournal journal = SegmentedJournal.open(ProposingProcess.JOURNAL, platform);
                 RaftGroups groups =
                         RaftGroups.open(
-                                AcceptingProcess.GROUPS,
+                                ProposingProcess.GROUPS,
                                 platform,
                                 journal,
                                 id -> {

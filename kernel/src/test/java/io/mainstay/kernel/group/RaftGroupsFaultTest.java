@@ -61,15 +61,15 @@ class RaftGroupsFaultTest {
         journal.close();
     }
 
-    private CompletableFuture<Outcome> propose(int group, long value, int padding) {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    private CompletableFuture<ProposalOutcome> propose(int group, long value, int padding) {
+        CompletableFuture<ProposalOutcome> outcome = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, outcome::complete);
         proposal.add(MachineId.PROBE, 1, ByteBuffer.allocate(8 + padding).putLong(0, value));
         groups.group(group).propose(proposal);
         return outcome;
     }
 
-    private static Outcome get(CompletableFuture<Outcome> future) throws Exception {
+    private static ProposalOutcome get(CompletableFuture<ProposalOutcome> future) throws Exception {
         return future.get(60, TimeUnit.SECONDS);
     }
 
@@ -77,46 +77,46 @@ class RaftGroupsFaultTest {
     void leaderTimeDoesNotGoBackOverARestartAlthoughTheClockDoes() throws Exception {
         open();
         clock.shiftMs = TimeUnit.HOURS.toMillis(2);
-        assertThat(get(propose(1, 7, 0))).isInstanceOf(Outcome.Applied.class);
+        assertThat(get(propose(1, 7, 0))).isInstanceOf(ProposalOutcome.Applied.class);
         close();
         clock.shiftMs = 0;
         open();
-        assertThat(get(propose(1, 8, 0))).isInstanceOf(Outcome.Applied.class);
+        assertThat(get(propose(1, 8, 0))).isInstanceOf(ProposalOutcome.Applied.class);
     }
 
     @Test
-    void leaderTimeDoesNotGoBackBehindASnapshot() throws Exception {
+    void leaderTimeDoesNotGoBackAfterASnapshot() throws Exception {
         config = new RaftGroupsConfig(1, 3, 1, Duration.ofHours(1), 128L << 20);
         open();
         clock.shiftMs = TimeUnit.HOURS.toMillis(2);
-        assertThat(get(propose(1, 7, 0))).isInstanceOf(Outcome.Applied.class);
+        assertThat(get(propose(1, 7, 0))).isInstanceOf(ProposalOutcome.Applied.class);
         awaitUntil(() -> groups.group(1).status().logStartOffset() > 1);
         close();
         clock.shiftMs = 0;
         open();
-        assertThat(get(propose(1, 8, 0))).isInstanceOf(Outcome.Applied.class);
+        assertThat(get(propose(1, 8, 0))).isInstanceOf(ProposalOutcome.Applied.class);
     }
 
     @Test
-    void aBurstOfManyBatchesIsTakenWhole() throws Exception {
+    void burstOfManyBatchesIsFullyAccepted() throws Exception {
         open();
-        List<CompletableFuture<Outcome>> burst = new ArrayList<>();
+        List<CompletableFuture<ProposalOutcome>> burst = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             burst.add(propose(1, i, MIB - 100));
         }
-        for (CompletableFuture<Outcome> one : burst) {
-            assertThat(get(one)).isInstanceOf(Outcome.Applied.class);
+        for (CompletableFuture<ProposalOutcome> one : burst) {
+            assertThat(get(one)).isInstanceOf(ProposalOutcome.Applied.class);
         }
     }
 
     @Test
-    void everybodyIsAnsweredWhenAMachineBreaks() throws Exception {
+    void allProposalsCompleteWhenAStateMachineThrows() throws Exception {
         open();
-        List<CompletableFuture<Outcome>> all = new ArrayList<>();
+        List<CompletableFuture<ProposalOutcome>> all = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
             all.add(propose(2, i == 1_000 ? Long.MIN_VALUE : i, 0));
         }
-        for (CompletableFuture<Outcome> one : all) {
+        for (CompletableFuture<ProposalOutcome> one : all) {
             assertThat(get(one)).isNotNull();
         }
         assertThat(groups.group(2).status().bytesUnderWay()).isZero();
@@ -124,51 +124,51 @@ class RaftGroupsFaultTest {
         awaitUntil(() -> groups.group(2).status().role() == RaftGroup.Role.FENCED);
         assertThatThrownBy(() -> groups.digests(2).get(60, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class);
-        CompletableFuture<Outcome> read = new CompletableFuture<>();
+        CompletableFuture<ProposalOutcome> read = new CompletableFuture<>();
         groups.group(2).awaitReadable(() -> read.complete(null), read::complete);
-        assertThat(get(read)).isInstanceOf(Outcome.Refused.class);
+        assertThat(get(read)).isInstanceOf(ProposalOutcome.Rejected.class);
     }
 
     /// Under load on real threads: one machine throws in the middle, three others never do.
     @Test
-    void aGroupComesBackUnderLoadAndLosesNothing() throws Exception {
+    void groupIsRebuiltUnderLoadWithoutDataLoss() throws Exception {
         open();
-        List<CompletableFuture<Outcome>> ofBroken = new ArrayList<>();
-        List<CompletableFuture<Outcome>> ofOthers = new ArrayList<>();
+        List<CompletableFuture<ProposalOutcome>> ofBroken = new ArrayList<>();
+        List<CompletableFuture<ProposalOutcome>> ofOthers = new ArrayList<>();
         for (int i = 0; i < 20_000; i++) {
             if (i == 5_000) {
-                machines.get(2).breaker.arm(Breaker.Part.APPLY);
+                machines.get(2).faultInjector.arm(FaultInjector.Part.APPLY);
             }
-            CompletableFuture<Outcome> one = propose(i % 4, i, 0);
+            CompletableFuture<ProposalOutcome> one = propose(i % 4, i, 0);
             (i % 4 == 2 ? ofBroken : ofOthers).add(one);
             if (i % 64 == 0) {
                 get(one);
             }
         }
-        for (CompletableFuture<Outcome> one : ofOthers) {
-            assertThat(get(one)).isInstanceOf(Outcome.Applied.class);
+        for (CompletableFuture<ProposalOutcome> one : ofOthers) {
+            assertThat(get(one)).isInstanceOf(ProposalOutcome.Applied.class);
         }
         awaitUntil(() -> groups.group(2).status().role() == RaftGroup.Role.LEADER);
         assertThat(groups.group(2).status().rebuilds()).isEqualTo(1);
-        Outcome last = get(propose(2, 1, 0));
-        assertThat(last).isInstanceOf(Outcome.Applied.class);
+        ProposalOutcome last = get(propose(2, 1, 0));
+        assertThat(last).isInstanceOf(ProposalOutcome.Applied.class);
         long applied = 0;
         long mayBe = 0;
-        for (CompletableFuture<Outcome> one : ofBroken) {
+        for (CompletableFuture<ProposalOutcome> one : ofBroken) {
             switch (get(one)) {
-                case Outcome.Applied done -> applied++;
-                case Outcome.Unknown unknown -> mayBe++;
-                case Outcome.Refused refused -> {}
-                case Outcome.Accepted accepted -> throw new AssertionError(accepted);
+                case ProposalOutcome.Applied done -> applied++;
+                case ProposalOutcome.Unknown unknown -> mayBe++;
+                case ProposalOutcome.Rejected refused -> {}
+                case ProposalOutcome.Accepted accepted -> throw new AssertionError(accepted);
             }
         }
-        long count = (Long) ((Outcome.Applied) last).replies().getFirst() - 1;
+        long count = (Long) ((ProposalOutcome.Applied) last).replies().getFirst() - 1;
         assertThat(count).isBetween(applied, applied + mayBe);
         assertThat(groups.group(2).status().bytesUnderWay()).isZero();
     }
 
     @Test
-    void leadershipOfAFencedGroupIsTakenBack() throws Exception {
+    void fencedGroupReportsLossOfLeadership() throws Exception {
         open();
         CompletableFuture<Integer> gained = new CompletableFuture<>();
         CompletableFuture<String> lostOn = new CompletableFuture<>();
@@ -176,12 +176,12 @@ class RaftGroupsFaultTest {
                 .addListener(
                         new RaftGroup.LeadershipListener() {
                             @Override
-                            public void gained(int term) {
+                            public void onLeadershipGained(int term) {
                                 gained.complete(term);
                             }
 
                             @Override
-                            public void lost(int term) {
+                            public void onLeadershipLost(int term) {
                                 lostOn.complete(Thread.currentThread().getName());
                             }
                         });
@@ -194,7 +194,7 @@ class RaftGroupsFaultTest {
     }
 
     @Test
-    void aCallbackThatThrowsHarmsNobody() throws Exception {
+    void throwingCallbackDoesNotAffectOthers() throws Exception {
         open();
         Proposal proposal =
                 new Proposal(
@@ -204,26 +204,26 @@ class RaftGroupsFaultTest {
                         });
         proposal.add(MachineId.PROBE, 1, ByteBuffer.allocate(8));
         groups.group(1).propose(proposal);
-        assertThat(get(propose(1, 1, 0))).isInstanceOf(Outcome.Applied.class);
+        assertThat(get(propose(1, 1, 0))).isInstanceOf(ProposalOutcome.Applied.class);
         assertThat(groups.group(1).status().role()).isEqualTo(RaftGroup.Role.LEADER);
     }
 
     @Test
-    void nobodyWaitsForANodeThatStopped() throws Exception {
+    void stoppedNodeCompletesAllRequests() throws Exception {
         open();
         groups.close();
-        assertThat(get(propose(1, 1, 0))).isInstanceOf(Outcome.Refused.class);
+        assertThat(get(propose(1, 1, 0))).isInstanceOf(ProposalOutcome.Rejected.class);
         assertThatThrownBy(() -> groups.digests(1).get(60, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class);
     }
 
     /// Groups 0, 2 and 3 have nothing to do while group 1 writes ten segments.
     @Test
-    void groupsWithoutEntriesDoNotHoldTheSegmentsOfABusyOne() throws Exception {
+    void idleGroupsDoNotRetainTheSegmentsOfABusyOne() throws Exception {
         config = new RaftGroupsConfig(1, 3, 8L * MIB, Duration.ofHours(1), 32L << 20);
         open();
         for (int i = 0; i < 320; i++) {
-            CompletableFuture<Outcome> one = propose(1, i, MIB - 100);
+            CompletableFuture<ProposalOutcome> one = propose(1, i, MIB - 100);
             if (i % 16 == 0) {
                 get(one);
             }
@@ -231,7 +231,7 @@ class RaftGroupsFaultTest {
         awaitUntil(() -> journal.stats().segments() < 10);
         close();
         open();
-        assertThat(get(propose(2, 1, 0))).isInstanceOf(Outcome.Applied.class);
+        assertThat(get(propose(2, 1, 0))).isInstanceOf(ProposalOutcome.Applied.class);
     }
 
     private static void awaitUntil(java.util.concurrent.Callable<Boolean> condition) {

@@ -36,7 +36,7 @@ class RaftGroupsTest {
     private final List<ProbeMachine> machines = new ArrayList<>();
     private final Set<String> snapshotThreads = ConcurrentHashMap.newKeySet();
     private long snapshotLogBytes = Long.MAX_VALUE;
-    private boolean handsStateOver;
+    private boolean supportsFrozenState;
 
     @BeforeEach
     void open() throws Exception {
@@ -53,7 +53,7 @@ class RaftGroupsTest {
                         id -> {
                             ProbeMachine machine = new ProbeMachine();
                             machines.add(machine);
-                            return List.of(handsStateOver ? new HandingOver(machine) : machine);
+                            return List.of(supportsFrozenState ? new FreezingMachine(machine) : machine);
                         });
         groups.start();
         assertThat(groups.awaitReady(Duration.ofSeconds(60))).isTrue();
@@ -65,8 +65,8 @@ class RaftGroupsTest {
         journal.close();
     }
 
-    private CompletableFuture<Outcome> propose(int group, long... values) {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    private CompletableFuture<ProposalOutcome> propose(int group, long... values) {
+        CompletableFuture<ProposalOutcome> outcome = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, outcome::complete);
         for (long value : values) {
             proposal.add(MachineId.PROBE, 1, ByteBuffer.allocate(8).putLong(value).flip());
@@ -75,7 +75,7 @@ class RaftGroupsTest {
         return outcome;
     }
 
-    private static Outcome get(CompletableFuture<Outcome> future) throws Exception {
+    private static ProposalOutcome get(CompletableFuture<ProposalOutcome> future) throws Exception {
         return future.get(60, TimeUnit.SECONDS);
     }
 
@@ -84,22 +84,22 @@ class RaftGroupsTest {
     }
 
     @Test
-    void aProposalIsAnsweredWithAReplyForEachCommandAndTheViewShowsIt() throws Exception {
-        Outcome outcome = get(propose(1, 7, 8, 9));
-        assertThat(outcome).isInstanceOf(Outcome.Applied.class);
-        assertThat(((Outcome.Applied) outcome).replies()).containsExactly(1L, 2L, 3L);
+    void proposalGetsOneReplyPerCommandAndIsVisibleInTheView() throws Exception {
+        ProposalOutcome outcome = get(propose(1, 7, 8, 9));
+        assertThat(outcome).isInstanceOf(ProposalOutcome.Applied.class);
+        assertThat(((ProposalOutcome.Applied) outcome).replies()).containsExactly(1L, 2L, 3L);
         assertThat(machines.get(1).publishedCount).isEqualTo(3);
         assertThat(groups.group(1).status().role()).isEqualTo(RaftGroup.Role.LEADER);
     }
 
     @Test
-    void acknowledgedCommandsAreThereAfterARestart() throws Exception {
-        List<CompletableFuture<Outcome>> all = new ArrayList<>();
+    void acknowledgedCommandsSurviveARestart() throws Exception {
+        List<CompletableFuture<ProposalOutcome>> all = new ArrayList<>();
         for (int i = 0; i < 5_000; i++) {
             all.add(propose(i % 4, i));
         }
-        for (CompletableFuture<Outcome> one : all) {
-            assertThat(get(one)).isInstanceOf(Outcome.Applied.class);
+        for (CompletableFuture<ProposalOutcome> one : all) {
+            assertThat(get(one)).isInstanceOf(ProposalOutcome.Applied.class);
         }
         List<Long> before = digests(2);
         for (int restart = 0; restart < 3; restart++) {
@@ -116,7 +116,7 @@ class RaftGroupsTest {
         snapshotLogBytes = 20_000;
         open();
         for (int i = 0; i < 20_000; i++) {
-            CompletableFuture<Outcome> one = propose(1, i);
+            CompletableFuture<ProposalOutcome> one = propose(1, i);
             if (i % 200 == 0) {
                 get(one);
             }
@@ -131,17 +131,17 @@ class RaftGroupsTest {
         open();
         assertThat(digests(1)).isEqualTo(before);
         assertThat(machines.get(1).publishedCount).isEqualTo(count);
-        assertThat(get(propose(1, 1))).isInstanceOf(Outcome.Applied.class);
+        assertThat(get(propose(1, 1))).isInstanceOf(ProposalOutcome.Applied.class);
         assertThat(groups.group(1).status().snapshotOffset()).isPositive();
     }
 
-    private final class HandingOver extends ForwardingMachine<Long, Long> {
-        HandingOver(ProbeMachine machine) {
+    private final class FreezingMachine extends ForwardingMachine<Long, Long> {
+        FreezingMachine(ProbeMachine machine) {
             super(machine);
         }
 
         @Override
-        public Frozen frozen() {
+        public FrozenState frozenState() {
             List<ByteBuffer> state = new ArrayList<>();
             snapshot(state::add);
             return sink -> {
@@ -152,10 +152,10 @@ class RaftGroupsTest {
     }
 
     @Test
-    void theFirstStateThatMayBeLargeIsWrittenBesideTheOthersWork() throws Exception {
+    void firstPossiblyLargeStateIsWrittenInTheBackground() throws Exception {
         close();
         snapshotLogBytes = 20_000;
-        handsStateOver = true;
+        supportsFrozenState = true;
         open();
         for (int i = 0; i < 20_000 && snapshotThreads.isEmpty(); i++) {
             get(propose(1, i));
@@ -165,35 +165,35 @@ class RaftGroupsTest {
     }
 
     @Test
-    void oneGroupIsFencedAndTheOthersGoOn() throws Exception {
-        assertThat(get(propose(2, Long.MIN_VALUE))).isInstanceOf(Outcome.Unknown.class);
+    void fencingOneGroupDoesNotAffectTheOthers() throws Exception {
+        assertThat(get(propose(2, Long.MIN_VALUE))).isInstanceOf(ProposalOutcome.Unknown.class);
         assertThat(groups.group(2).status().role()).isNotEqualTo(RaftGroup.Role.LEADER);
-        assertThat(get(propose(2, 1))).isInstanceOf(Outcome.Refused.class);
-        assertThat(get(propose(1, 1))).isInstanceOf(Outcome.Applied.class);
-        assertThat(get(propose(3, 1))).isInstanceOf(Outcome.Applied.class);
+        assertThat(get(propose(2, 1))).isInstanceOf(ProposalOutcome.Rejected.class);
+        assertThat(get(propose(1, 1))).isInstanceOf(ProposalOutcome.Applied.class);
+        assertThat(get(propose(3, 1))).isInstanceOf(ProposalOutcome.Applied.class);
     }
 
     @Test
-    void threadsThatWorkInTurnsAndOthersProposeTogether() throws Exception {
-        List<CompletableFuture<Outcome>> last = new ArrayList<>();
+    void inlineWorkersAndOtherThreadsProposeConcurrently() throws Exception {
+        List<CompletableFuture<ProposalOutcome>> last = new ArrayList<>();
         List<ExecutorService> loops = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             ExecutorService loop = Executors.newSingleThreadExecutor();
             loops.add(loop);
-            CompletableFuture<Outcome> done = new CompletableFuture<>();
+            CompletableFuture<ProposalOutcome> done = new CompletableFuture<>();
             last.add(done);
             int group = i % 2;
             loop.execute(
                     () -> {
-                        groups.group(group).proposeInTurns(loop);
+                        groups.group(group).enableInlineCommit(loop);
                         proposeOneByOne(loop, group, 1_000, done);
                     });
         }
         for (int i = 0; i < 1_000; i++) {
-            assertThat(get(propose(i % 2, i))).isInstanceOf(Outcome.Applied.class);
+            assertThat(get(propose(i % 2, i))).isInstanceOf(ProposalOutcome.Applied.class);
         }
-        for (CompletableFuture<Outcome> one : last) {
-            assertThat(get(one)).isInstanceOf(Outcome.Applied.class);
+        for (CompletableFuture<ProposalOutcome> one : last) {
+            assertThat(get(one)).isInstanceOf(ProposalOutcome.Applied.class);
         }
         loops.forEach(ExecutorService::shutdown);
         assertThat(machines.get(0).publishedCount).isEqualTo(2_500);
@@ -202,11 +202,11 @@ class RaftGroupsTest {
 
     /// Each when the one before it is answered.
     private void proposeOneByOne(
-            ExecutorService loop, int group, int left, CompletableFuture<Outcome> done) {
+            ExecutorService loop, int group, int left, CompletableFuture<ProposalOutcome> done) {
         propose(group, left)
                 .thenAcceptAsync(
                         outcome -> {
-                            if (left == 1 || !(outcome instanceof Outcome.Applied)) {
+                            if (left == 1 || !(outcome instanceof ProposalOutcome.Applied)) {
                                 done.complete(outcome);
                             } else {
                                 proposeOneByOne(loop, group, left - 1, done);
@@ -216,7 +216,7 @@ class RaftGroupsTest {
     }
 
     @Test
-    void aReadWaitsForWhatWasAcknowledgedBefore() throws Exception {
+    void readWaitsForEarlierAcknowledgedWrites() throws Exception {
         get(propose(1, 1));
         CompletableFuture<Long> seen = new CompletableFuture<>();
         groups.group(1)

@@ -97,16 +97,16 @@ final class SimChecker {
     private static final int PLACE_SHIFT = 20;
 
     final Counts counts = new Counts();
-    private final List<GroupTruth> groups = new ArrayList<>();
+    private final List<GroupModel> groups = new ArrayList<>();
 
     private final boolean commandsRepeat;
-    private final boolean snapshotsAreAlike;
+    private final boolean snapshotsAreIdentical;
 
-    SimChecker(int groupCount, Workload workload) {
+    SimChecker(int groupCount, SimWorkload workload) {
         this.commandsRepeat = workload.repeatsCommands();
-        this.snapshotsAreAlike = workload.snapshotsAreAlike();
+        this.snapshotsAreIdentical = workload.hasIdenticalSnapshots();
         for (int i = 0; i < groupCount; i++) {
-            groups.add(new GroupTruth());
+            groups.add(new GroupModel());
         }
     }
 
@@ -117,7 +117,7 @@ final class SimChecker {
     }
 
     /// A member leads a term: nobody else ever does. The same one may, a second time, if a power cut took its first.
-    void leads(int node, int group, int term) {
+    void onLeader(int node, int group, int term) {
         Integer before = groups.get(group).leaders.putIfAbsent(term, node);
         if (before == null) {
             counts.elections++;
@@ -134,12 +134,12 @@ final class SimChecker {
     /// A leader stamps entries with the group's time. That goes on as time does, whoever leads and whatever its clock says: nothing is due before it is.
     ///
     /// @param carried whether the leader knows how long the last stamp is ago: only a process that has heard nobody takes its own clock
-    void stamped(int node, int group, long ms, long nanos, boolean carried) {
-        GroupTruth truth = groups.get(group);
+    void onTimestamp(int node, int group, long ms, long nanos, boolean continuous) {
+        GroupModel truth = groups.get(group);
         long passedMs = (nanos - truth.stampedNanos) / 1_000_000;
-        long most = truth.stampedMs + passedMs + passedMs / 8 + CLOCK_SLACK_MS;
+        long max = truth.stampedMs + passedMs + passedMs / 8 + CLOCK_SLACK_MS;
         require(
-                !carried || truth.stampedMs == 0 || ms <= most,
+                !continuous || truth.stampedMs == 0 || ms <= max,
                 "group %d: node %d stamps %d ms after %d ms that were stamped %d ms ago",
                 group,
                 node,
@@ -153,8 +153,8 @@ final class SimChecker {
     }
 
     /// A member applied the command at a place in the log: all others that do apply the same there and are in the same state after it.
-    void applied(int node, int group, long place, long command, long digest) {
-        GroupTruth truth = groups.get(group);
+    void onApplied(int node, int group, long place, long command, long digest) {
+        GroupModel truth = groups.get(group);
         Applied known = truth.log.get(place);
         if (known == null) {
             truth.log.put(place, new Applied(node, command, digest));
@@ -195,7 +195,7 @@ final class SimChecker {
     /// A client was told that its commands are applied at that offset.
     void acknowledged(int group, long offset, List<Long> commands) {
         counts.acknowledged += commands.size();
-        GroupTruth truth = groups.get(group);
+        GroupModel truth = groups.get(group);
         for (int i = 0; i < commands.size(); i++) {
             Applied known = truth.log.get(place(offset, i));
             require(
@@ -208,7 +208,7 @@ final class SimChecker {
     }
 
     /// A client of a lone voter was told that its commands are synced: in the end they stand there.
-    void promised(int group, long offset, List<Long> commands) {
+    void onSyncAcknowledged(int group, long offset, List<Long> commands) {
         for (int i = 0; i < commands.size(); i++) {
             groups.get(group).promised.put(place(offset, i), commands.get(i));
         }
@@ -216,14 +216,14 @@ final class SimChecker {
 
     /// A client of a lone voter was told that its commands are applied and in the memory of the operating system: unless the power goes they stand there in the
     /// end.
-    void remembered(int group, long offset, List<Long> commands) {
+    void onMemoryAcknowledged(int group, long offset, List<Long> commands) {
         counts.remembered += commands.size();
-        promised(group, offset, commands);
+        onSyncAcknowledged(group, offset, commands);
     }
 
     /// The power of a lone voter is cut: what it applied from `offset` on was not synced and may be gone, and then others come in its place.
-    void forget(int group, long offset) {
-        GroupTruth truth = groups.get(group);
+    void onUnsyncedLost(int group, long offset) {
+        GroupModel truth = groups.get(group);
         require(
                 truth.acknowledged < offset,
                 "group %d: offset %d was acknowledged and is not synced",
@@ -235,8 +235,8 @@ final class SimChecker {
         truth.places.values().removeIf(place -> place >= first);
     }
 
-    void requirePromised(int group) {
-        GroupTruth truth = groups.get(group);
+    void requireAcknowledgedWrites(int group) {
+        GroupModel truth = groups.get(group);
         truth.promised.forEach(
                 (place, command) -> {
                     Applied known = truth.log.get(place);
@@ -249,11 +249,11 @@ final class SimChecker {
     }
 
     /// A client was told that its commands are certainly not in the log: they never are.
-    void refused(int group, List<Long> commands) {
+    void onRejected(int group, List<Long> commands) {
         if (commandsRepeat) {
             return;
         }
-        GroupTruth truth = groups.get(group);
+        GroupModel truth = groups.get(group);
         for (long command : commands) {
             Long before = truth.places.putIfAbsent(command, -1L);
             require(
@@ -270,23 +270,23 @@ final class SimChecker {
     }
 
     /// A read that was asked for when `floor` was acknowledged is served from a state that holds everything up to `shown`.
-    void readServed(int node, int group, long floor, long shown) {
+    void onReadServed(int node, int group, long floor, long published) {
         counts.readsServed++;
         require(
-                shown >= floor,
+                published >= floor,
                 "group %d: node %d served a read at offset %d, offset %d was acknowledged before it was asked",
                 group,
                 node,
-                shown,
+                published,
                 floor);
     }
 
-    void snapshot(int group, OffsetAndEpoch id, Snapshots.State state) {
+    void snapshot(int group, OffsetAndEpoch id, SnapshotStore.State state) {
         counts.snapshots++;
-        Snapshots.State known = groups.get(group).snapshots.putIfAbsent(id, state);
+        SnapshotStore.State known = groups.get(group).snapshots.putIfAbsent(id, state);
         require(
                 known == null
-                        || !snapshotsAreAlike
+                        || !snapshotsAreIdentical
                         || known.timeMs() == state.timeMs()
                                 && known.machines().equals(state.machines()),
                 "group %d: two members' snapshots at offset %d differ",
@@ -296,12 +296,12 @@ final class SimChecker {
 
     private record Applied(int node, long command, long digest) {}
 
-    private static final class GroupTruth {
+    private static final class GroupModel {
         final Map<Integer, Integer> leaders = new HashMap<>();
         final Map<Long, Applied> log = new HashMap<>();
         final Map<Long, Long> places = new HashMap<>();
         final Map<Long, Long> promised = new HashMap<>();
-        final Map<OffsetAndEpoch, Snapshots.State> snapshots = new HashMap<>();
+        final Map<OffsetAndEpoch, SnapshotStore.State> snapshots = new HashMap<>();
         long acknowledged = -1;
 
         /// The latest time that anybody stamped, and when.

@@ -13,11 +13,11 @@ final class SimClients {
     private final SimChecker checker;
     private final RandomGenerator random;
     private final int group;
-    private int believed = 1;
+    private int assumedLeader = 1;
     private long nextNumber;
     private boolean probing;
     private boolean probeApplied;
-    private final Set<Asked> open = new LinkedHashSet<>();
+    private final Set<PendingRequest> open = new LinkedHashSet<>();
 
     SimClients(KernelSimulation simulation, RandomGenerator random, int group) {
         this.simulation = simulation;
@@ -27,23 +27,23 @@ final class SimClients {
         this.nextNumber = (group + 1L) << 40;
     }
 
-    void begin() {
+    void start() {
         double ms = -Math.log(1 - random.nextDouble()) * simulation.mix.opMs;
-        simulation.scheduler.in(
+        simulation.scheduler.schedule(
                 (long) (ms * SimScheduler.MS),
                 () -> {
-                    if (!simulation.healed()) {
+                    if (!simulation.isHealed()) {
                         operate();
-                        begin();
+                        start();
                     }
                 });
     }
 
     private void operate() {
-        int picked = random.nextInt(4) == 0 ? 1 + random.nextInt(simulation.nodes) : believed;
-        SimMember member = simulation.member(picked);
+        int picked = random.nextInt(4) == 0 ? 1 + random.nextInt(simulation.nodes) : assumedLeader;
+        SimNode member = simulation.node(picked);
         if (!member.up) {
-            believed = 1 + random.nextInt(simulation.nodes);
+            assumedLeader = 1 + random.nextInt(simulation.nodes);
             return;
         }
         if (random.nextDouble() < simulation.mix.readShare) {
@@ -52,7 +52,7 @@ final class SimClients {
             int commands = 1 + (random.nextInt(6) == 0 ? random.nextInt(6) : 0);
             if (random.nextDouble() < simulation.mix.submitShare) {
                 // To whichever node the client is connected.
-                SimMember any = simulation.member(1 + random.nextInt(simulation.nodes));
+                SimNode any = simulation.node(1 + random.nextInt(simulation.nodes));
                 if (any.up) {
                     propose(any, Durability.QUORUM_FSYNC, true, commands, () -> {});
                     any.afterStep();
@@ -66,7 +66,7 @@ final class SimClients {
 
     /// One in eight is content with less than a synced majority.
     private Durability level() {
-        if (simulation.mix.founders > 0) {
+        if (simulation.mix.bootstrapNodes > 0) {
             return Durability.QUORUM_FSYNC;
         }
         if (simulation.mix.memoryShare > 0 && random.nextDouble() < simulation.mix.memoryShare) {
@@ -79,11 +79,11 @@ final class SimClients {
     }
 
     private void propose(
-            SimMember member, Durability level, boolean submitted, int commands, Runnable applied) {
+            SimNode member, Durability level, boolean submitted, int commands, Runnable applied) {
         List<Long> names = new ArrayList<>();
-        Asked asked = new Asked(member, member.life, nextNumber);
+        PendingRequest asked = new PendingRequest(member, member.incarnation, nextNumber);
         open.add(asked);
-        Workload.Large large =
+        SimWorkload.Large large =
                 level == Durability.QUORUM_FSYNC
                         ? simulation.workload.large(nextNumber, random)
                         : null;
@@ -92,14 +92,14 @@ final class SimClients {
                     SimChecker.require(
                             open.remove(asked), "group %d: a proposal answered twice", group);
                     if (asked.lives()) {
-                        if (submitted && outcome instanceof Outcome.Unknown) {
+                        if (submitted && outcome instanceof ProposalOutcome.Unknown) {
                             checker.counts.submittedUnknown += names.size();
                         }
-                        if (large != null && outcome instanceof Outcome.Applied) {
+                        if (large != null && outcome instanceof ProposalOutcome.Applied) {
                             checker.counts.large++;
-                            checker.counts.largeForwarded += member.group(group).leads() ? 0 : 1;
+                            checker.counts.largeForwarded += member.group(group).isActiveLeader() ? 0 : 1;
                         }
-                        told(member, level, names, outcome, applied);
+                        onOutcome(member, level, names, outcome, applied);
                     }
                 };
         Proposal proposal =
@@ -110,7 +110,7 @@ final class SimClients {
         if (submitted) {
             checker.counts.submitted += names.size();
             RaftGroup its = member.group(group);
-            its.commit().join(commands, proposal.bytes(), () -> its.submit(proposal, false));
+            its.groupCommit().join(commands, proposal.bytes(), () -> its.submit(proposal, false));
         } else {
             member.group(group).propose(proposal);
         }
@@ -120,18 +120,18 @@ final class SimClients {
             Durability level, int commands, Proposal.Completion completion, List<Long> names) {
         Proposal proposal = new Proposal(level, completion);
         for (int i = 0; i < commands; i++) {
-            Workload.Command command = simulation.workload.command(group, nextNumber++, random);
-            names.add(WatchedMachine.nameOf(command.bytes()));
+            SimWorkload.Command command = simulation.workload.command(group, nextNumber++, random);
+            names.add(CheckedMachine.idOf(command.bytes()));
             proposal.add(command.machine(), command.version(), command.bytes());
         }
         return proposal;
     }
 
-    private Proposal large(Workload.Large large, Proposal.Completion completion, List<Long> names) {
+    private Proposal large(SimWorkload.Large large, Proposal.Completion completion, List<Long> names) {
         nextNumber++;
-        Workload.Command head = large.head();
+        SimWorkload.Command head = large.head();
         boolean isBody = head.bytes().hasRemaining();
-        names.add(WatchedMachine.nameOf(isBody ? head.bytes() : large.payload()));
+        names.add(CheckedMachine.idOf(isBody ? head.bytes() : large.payload()));
         return Proposal.large(
                 completion,
                 head.machine(),
@@ -140,49 +140,49 @@ final class SimClients {
                 new LargePayload(large.payload(), isBody));
     }
 
-    private void told(
-            SimMember member,
+    private void onOutcome(
+            SimNode member,
             Durability level,
             List<Long> names,
-            Outcome outcome,
+            ProposalOutcome outcome,
             Runnable applied) {
         switch (outcome) {
-            case Outcome.Applied done -> {
+            case ProposalOutcome.Applied done -> {
                 SimChecker.require(
                         level == Durability.QUORUM_FSYNC || level == Durability.LEADER_MEMORY,
                         "applied, asked for %s",
                         level);
-                believed = member.id;
+                assumedLeader = member.id;
                 if (level == Durability.LEADER_MEMORY && simulation.nodes == 1) {
-                    checker.remembered(group, done.offset(), names);
+                    checker.onMemoryAcknowledged(group, done.offset(), names);
                 } else {
                     checker.acknowledged(group, done.offset(), names);
                 }
                 applied.run();
             }
-            case Outcome.Refused refused -> {
-                checker.refused(group, names);
-                if (refused.reason() == Outcome.Reason.NOT_LEADER && member.id == believed) {
-                    believed = 1 + random.nextInt(simulation.nodes);
+            case ProposalOutcome.Rejected refused -> {
+                checker.onRejected(group, names);
+                if (refused.reason() == ProposalOutcome.Reason.NOT_LEADER && member.id == assumedLeader) {
+                    assumedLeader = 1 + random.nextInt(simulation.nodes);
                 }
             }
-            case Outcome.Unknown unknown -> checker.counts.unknown += names.size();
-            case Outcome.Accepted accepted -> {
+            case ProposalOutcome.Unknown unknown -> checker.counts.unknown += names.size();
+            case ProposalOutcome.Accepted accepted -> {
                 SimChecker.require(
                         level == Durability.LEADER_FSYNC || level == Durability.QUORUM_MEMORY,
                         "accepted, not applied");
                 checker.counts.accepted += names.size();
                 if (level == Durability.LEADER_FSYNC && simulation.nodes == 1) {
-                    checker.promised(group, accepted.offset(), names);
+                    checker.onSyncAcknowledged(group, accepted.offset(), names);
                 }
             }
         }
     }
 
-    private void read(SimMember member) {
+    private void read(SimNode member) {
         checker.counts.reads++;
         long floor = checker.acknowledged(group);
-        Asked asked = new Asked(member, member.life, nextNumber++);
+        PendingRequest asked = new PendingRequest(member, member.incarnation, nextNumber++);
         open.add(asked);
         member.group(group)
                 .awaitReadable(
@@ -190,7 +190,7 @@ final class SimClients {
                             SimChecker.require(
                                     open.remove(asked), "group %d: a read answered twice", group);
                             if (asked.lives()) {
-                                checker.readServed(member.id, group, floor, member.shown[group]);
+                                checker.onReadServed(member.id, group, floor, member.publishedOffsets[group]);
                             }
                         },
                         failed ->
@@ -201,41 +201,41 @@ final class SimClients {
     }
 
     /// After healing: true once a command was applied and every member shows it and is in the same state.
-    boolean converged() {
+    boolean hasConverged() {
         if (!probeApplied) {
             probe();
             return false;
         }
         long end = checker.acknowledged(group);
         for (int node = 1; node <= simulation.nodes; node++) {
-            if (!simulation.lost.is(node) && simulation.member(node).shown[group] < end) {
+            if (!simulation.nodeLoss.isLost(node) && simulation.node(node).publishedOffsets[group] < end) {
                 return false;
             }
         }
-        checker.requirePromised(group);
+        checker.requireAcknowledgedWrites(group);
         return true;
     }
 
     /// What was asked of a process that lives on and was never answered.
-    boolean allAnswered() {
+    boolean areAllCompleted() {
         open.removeIf(asked -> !asked.lives());
         return open.isEmpty();
     }
 
-    private record Asked(SimMember member, int life, long number) {
+    private record PendingRequest(SimNode member, int incarnation, long number) {
         boolean lives() {
-            return member.life == life;
+            return member.incarnation == incarnation;
         }
     }
 
     private void probe() {
         for (int node = 1; node <= simulation.nodes && !probing; node++) {
-            SimMember member = simulation.member(node);
-            if (!simulation.lost.is(node) && member.group(group).leadingTerm() >= 0) {
+            SimNode member = simulation.node(node);
+            if (!simulation.nodeLoss.isLost(node) && member.group(group).activeLeaderTerm() >= 0) {
                 probing = true;
                 propose(member, Durability.QUORUM_FSYNC, false, 1, () -> probeApplied = true);
                 member.afterStep();
-                simulation.scheduler.in(500 * SimScheduler.MS, () -> probing = false);
+                simulation.scheduler.schedule(500 * SimScheduler.MS, () -> probing = false);
             }
         }
     }

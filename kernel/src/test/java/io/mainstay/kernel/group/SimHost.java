@@ -8,14 +8,14 @@ import java.util.random.RandomGenerator;
 /// One life of a node of a simulation, as what runs on its groups sees it: from a start to the end of the process.
 public final class SimHost {
 
-    private final SimMember member;
-    private final int life;
+    private final SimNode member;
+    private final int incarnation;
     private final Platform platform;
     private final RandomGenerator random;
 
-    SimHost(SimMember member, Platform platform, RandomGenerator random) {
+    SimHost(SimNode member, Platform platform, RandomGenerator random) {
         this.member = member;
-        this.life = member.life;
+        this.incarnation = member.incarnation;
         this.platform = platform;
         this.random = random;
     }
@@ -31,8 +31,8 @@ public final class SimHost {
     }
 
     /// Whether it goes on.
-    public boolean lives() {
-        return member.up && member.life == life;
+    public boolean isAlive() {
+        return member.up && member.incarnation == incarnation;
     }
 
     public Platform platform() {
@@ -58,33 +58,33 @@ public final class SimHost {
 
     /// The term in which the node takes commands of the group, or -1.
     public int leadingTerm(int group) {
-        return lives() ? member.group(group).leadingTerm() : -1;
+        return isAlive() ? member.group(group).activeLeaderTerm() : -1;
     }
 
     /// The last offset that the node's views show.
-    public long shown(int group) {
-        return member.shown[group];
+    public long publishedOffset(int group) {
+        return member.publishedOffsets[group];
     }
 
     /// Runs `body` after so long, unless the process has ended.
-    public void in(long nanos, Runnable body) {
-        if (lives()) {
-            member.in(nanos, body);
+    public void schedule(long nanos, Runnable task) {
+        if (isAlive()) {
+            member.schedule(nanos, task);
         }
     }
 
     /// Runs `body` after so long, whatever becomes of the node.
-    public void outside(long nanos, Runnable body) {
-        member.outside(nanos, body);
+    public void scheduleExternal(long nanos, Runnable task) {
+        member.scheduleExternal(nanos, task);
     }
 
     /// Runs `body` again and again, at once for the first time.
-    public void every(long nanos, Runnable body) {
-        in(
+    public void every(long nanos, Runnable task) {
+        schedule(
                 0,
                 () -> {
-                    body.run();
-                    in(nanos, () -> every(nanos, body));
+                    task.run();
+                    schedule(nanos, () -> every(nanos, task));
                 });
     }
 
@@ -94,13 +94,13 @@ public final class SimHost {
         long[] last = {0};
         return task -> {
             last[0] = Math.max(last[0], nanos() + random.nextInt(longestNanos));
-            in(last[0] - nanos(), task);
+            schedule(last[0] - nanos(), task);
         };
     }
 
     /// What was asked of the kernel from outside of its own events is taken up.
-    public void asked() {
-        if (lives()) {
+    public void afterExternalCall() {
+        if (isAlive()) {
             member.afterStep();
         }
     }

@@ -15,18 +15,18 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /// A group's log that shows its snapshots to the checker: the same snapshot has the same state on every member.
-class SimLog extends GroupLog implements RaftLog {
+class SimLog extends JournalRaftLog implements RaftLog {
 
     private final int group;
-    private final Snapshots snapshots;
+    private final SnapshotStore snapshots;
     private final SimChecker checker;
 
     /// Told when the group took over a snapshot of another member.
-    Runnable tookOver = () -> {};
+    Runnable onSnapshotInstalled = () -> {};
 
-    Breaker breaker = new Breaker(() -> {});
+    FaultInjector faultInjector = new FaultInjector(() -> {});
 
-    SimLog(int group, Journal journal, Snapshots snapshots, SimChecker checker) {
+    SimLog(int group, Journal journal, SnapshotStore snapshots, SimChecker checker) {
         super(group, journal, snapshots);
         this.group = group;
         this.snapshots = snapshots;
@@ -48,23 +48,23 @@ class SimLog extends GroupLog implements RaftLog {
 
     @Override
     public LogAppendInfo appendAsLeader(Records records, int epoch) {
-        breaker.pass(Breaker.Part.APPEND);
+        faultInjector.throwIfArmed(FaultInjector.Part.APPEND);
         LogAppendInfo appended = super.appendAsLeader(records, epoch);
-        breaker.pass(Breaker.Part.APPENDED);
+        faultInjector.throwIfArmed(FaultInjector.Part.APPENDED);
         return appended;
     }
 
     @Override
     public LogAppendInfo appendAsFollower(Records records, int epoch) {
-        breaker.pass(Breaker.Part.APPEND);
+        faultInjector.throwIfArmed(FaultInjector.Part.APPEND);
         LogAppendInfo appended = super.appendAsFollower(records, epoch);
-        breaker.pass(Breaker.Part.APPENDED);
+        faultInjector.throwIfArmed(FaultInjector.Part.APPENDED);
         return appended;
     }
 
     @Override
     public LogFetchInfo read(long start, Isolation isolation, int maxBytes) {
-        breaker.pass(Breaker.Part.READ);
+        faultInjector.throwIfArmed(FaultInjector.Part.READ);
         return super.read(start, isolation, maxBytes);
     }
 
@@ -81,7 +81,7 @@ class SimLog extends GroupLog implements RaftLog {
         boolean installed = super.truncateToLatestSnapshot();
         if (installed) {
             checker.counts.installs++;
-            tookOver.run();
+            onSnapshotInstalled.run();
         }
         return installed;
     }

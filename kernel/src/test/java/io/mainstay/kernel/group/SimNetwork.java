@@ -16,14 +16,14 @@ import java.util.stream.Collectors;
 final class SimNetwork {
 
     /// Of a [Frame]; the group stands before it and the api behind.
-    private static final int KIND_AT = 4;
+    private static final int KIND_POSITION = 4;
 
-    private static final long LONGEST_CALL_NANOS = 500 * SimScheduler.MS;
+    private static final long CALL_TIMEOUT_NANOS = 500 * SimScheduler.MS;
 
     /// What a node reads whose raft engine is a release or two older.
     private static final MessageVersions OLDER =
             new MessageVersions(
-                    MessageVersions.OURS.ranges().entrySet().stream()
+                    MessageVersions.SUPPORTED.ranges().entrySet().stream()
                             .collect(
                                     Collectors.toMap(
                                             Map.Entry::getKey, each -> older(each.getValue()))));
@@ -37,14 +37,14 @@ final class SimNetwork {
     private final RandomGenerator random;
     private final SimChecker.Counts counts;
     private final FaultMix mix;
-    private final List<SimMember> members = new ArrayList<>();
-    private final boolean[][] cut;
+    private final List<SimNode> members = new ArrayList<>();
+    private final boolean[][] partitioned;
 
     /// Cuts that the sender notices, as with a refused connection.
-    private final boolean[][] known;
+    private final boolean[][] detected;
 
     /// How often the connections of a pair ended: what was on them is lost.
-    private final int[][] ended;
+    private final int[][] disconnects;
 
     private final List<Sent> sent = new ArrayList<>();
 
@@ -58,26 +58,26 @@ final class SimNetwork {
         this.random = random;
         this.mix = mix;
         this.counts = counts;
-        this.cut = new boolean[nodes + 1][nodes + 1];
-        this.known = new boolean[nodes + 1][nodes + 1];
-        this.ended = new int[nodes + 1][nodes + 1];
+        this.partitioned = new boolean[nodes + 1][nodes + 1];
+        this.detected = new boolean[nodes + 1][nodes + 1];
+        this.disconnects = new int[nodes + 1][nodes + 1];
     }
 
-    void add(SimMember member) {
+    void add(SimNode member) {
         members.add(member);
     }
 
-    PeerLink linkOf(SimMember from) {
-        int life = from.life;
+    PeerLink linkOf(SimNode from) {
+        int life = from.incarnation;
         return new PeerLink() {
             @Override
-            public boolean ask(int to, ByteBuffer frame) {
-                return from.life != life || SimNetwork.this.send(from.id, to, frame);
+            public boolean sendRequest(int to, ByteBuffer frame) {
+                return from.incarnation != life || SimNetwork.this.send(from.id, to, frame);
             }
 
             @Override
-            public void answer(int to, ByteBuffer frame) {
-                ask(to, frame);
+            public void sendResponse(int to, ByteBuffer frame) {
+                sendRequest(to, frame);
             }
 
             @Override
@@ -86,8 +86,8 @@ final class SimNetwork {
             }
 
             @Override
-            public MessageVersions readBy(int to) {
-                return SimNetwork.this.readBy(to);
+            public MessageVersions versionsOf(int to) {
+                return SimNetwork.this.versionsOf(to);
             }
 
             @Override
@@ -96,37 +96,37 @@ final class SimNetwork {
             }
 
             @Override
-            public void begin(int node, String cluster, Receiver receiver) {
+            public void start(int node, String cluster, Receiver receiver) {
                 from.receiver = receiver;
             }
         };
     }
 
     /// Calls that take their time, and fail if the question or the answer is lost.
-    private BulkLink bulkOf(SimMember from) {
-        int life = from.life;
+    private BulkLink bulkOf(SimNode from) {
+        int life = from.incarnation;
         return new BulkLink() {
             @Override
-            public CompletionStage<ByteBuffer> ask(int to, ByteBuffer request) {
-                if (request.get(request.position()) == Supplies.COPIES) {
+            public CompletionStage<ByteBuffer> request(int to, ByteBuffer request) {
+                if (request.get(request.position()) == SnapshotServer.REPAIR) {
                     // Who asks for these waits, and here nobody could answer meanwhile: the other
                     // has none.
                     return CompletableFuture.completedFuture(ByteBuffer.allocate(Long.BYTES));
                 }
-                CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
+                CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
                 counts.pieces++;
-                SimMember target = members.get(to - 1);
+                SimNode target = members.get(to - 1);
                 Runnable lost =
-                        () -> answer.completeExceptionally(new IOException("no answer in time"));
+                        () -> response.completeExceptionally(new IOException("no answer in time"));
                 Consumer<Runnable> asker =
                         told -> {
-                            if (from.up && from.life == life) {
+                            if (from.up && from.incarnation == life) {
                                 told.run();
                                 from.afterStep();
                             }
                         };
-                scheduler.in(LONGEST_CALL_NANOS, () -> asker.accept(lost));
-                passCall(
+                scheduler.schedule(CALL_TIMEOUT_NANOS, () -> asker.accept(lost));
+                transmitCall(
                         from.id,
                         to,
                         () -> {
@@ -134,10 +134,10 @@ final class SimNetwork {
                                 return;
                             }
                             target.bulk
-                                    .asked(from.id, request.duplicate())
+                                    .onRequest(from.id, request.duplicate())
                                     .whenComplete(
                                             (bytes, failure) ->
-                                                    passCall(
+                                                    transmitCall(
                                                             to,
                                                             from.id,
                                                             () ->
@@ -145,45 +145,45 @@ final class SimNetwork {
                                                                             failure != null
                                                                                     ? lost
                                                                                     : () ->
-                                                                                            answer
+                                                                                            response
                                                                                                     .complete(
                                                                                                             bytes))));
                             target.afterStep();
                         });
-                return answer;
+                return response;
             }
 
             @Override
-            public void serve(Handler handler) {
+            public void setHandler(Handler handler) {
                 from.bulk = handler;
             }
         };
     }
 
-    private void passCall(int from, int to, Runnable arrives) {
-        if (cut[from][to] || random.nextDouble() < mix.loss) {
+    private void transmitCall(int from, int to, Runnable arrives) {
+        if (partitioned[from][to] || random.nextDouble() < mix.loss) {
             return;
         }
-        scheduler.in(
+        scheduler.schedule(
                 (long) ((0.05 + random.nextDouble()) * SimScheduler.MS),
                 () -> {
-                    if (!cut[from][to]) {
+                    if (!partitioned[from][to]) {
                         arrives.run();
                     }
                 });
     }
 
-    private MessageVersions readBy(int node) {
-        return node == mix.olderNode ? OLDER : MessageVersions.OURS;
+    private MessageVersions versionsOf(int node) {
+        return node == mix.olderNode ? OLDER : MessageVersions.SUPPORTED;
     }
 
     /// An older node would drop what it does not know.
     private void checkVersion(int to, ByteBuffer frame) {
-        if (frame.get(KIND_AT) == Frame.REQUEST) {
-            short api = frame.getShort(KIND_AT + 1);
-            short version = frame.getShort(KIND_AT + 3);
+        if (frame.get(KIND_POSITION) == RaftFrame.REQUEST) {
+            short api = frame.getShort(KIND_POSITION + 1);
+            short version = frame.getShort(KIND_POSITION + 3);
             SimChecker.require(
-                    version <= readBy(to).ranges().get(api).highest(),
+                    version <= versionsOf(to).ranges().get(api).highest(),
                     "node %d was asked %d in version %d",
                     to,
                     api,
@@ -193,8 +193,8 @@ final class SimNetwork {
 
     private boolean send(int from, int to, ByteBuffer frame) {
         checkVersion(to, frame);
-        SimMember target = members.get(to - 1);
-        if (cut[from][to] && known[from][to] || !target.up && target.life % 2 == 0) {
+        SimNode target = members.get(to - 1);
+        if (partitioned[from][to] && detected[from][to] || !target.up && target.incarnation % 2 == 0) {
             return false;
         }
         sent.add(new Sent(from, to, frame));
@@ -208,21 +208,21 @@ final class SimNetwork {
         sent.sort(
                 Comparator.comparingInt(Sent::to)
                         .thenComparingInt(each -> each.frame.getInt(0))
-                        .thenComparingInt(each -> each.frame.get(KIND_AT))
-                        .thenComparingInt(each -> each.frame.getShort(KIND_AT + 1)));
+                        .thenComparingInt(each -> each.frame.get(KIND_POSITION))
+                        .thenComparingInt(each -> each.frame.getShort(KIND_POSITION + 1)));
         for (Sent each : sent) {
-            pass(each.from, each.to, each.frame);
+            transmit(each.from, each.to, each.frame);
         }
         sent.clear();
     }
 
-    private void pass(int from, int to, ByteBuffer frame) {
+    private void transmit(int from, int to, ByteBuffer frame) {
         counts.frames++;
         scheduler.mix(from * 31L + to);
         scheduler.mix(frame.getLong(0));
         scheduler.mix(frame.limit());
-        SimMember target = members.get(to - 1);
-        if (cut[from][to] || !target.up || random.nextDouble() < mix.loss) {
+        SimNode target = members.get(to - 1);
+        if (partitioned[from][to] || !target.up || random.nextDouble() < mix.loss) {
             return;
         }
         deliver(from, target, frame);
@@ -233,65 +233,65 @@ final class SimNetwork {
 
     private record Sent(int from, int to, ByteBuffer frame) {}
 
-    private void deliver(int from, SimMember target, ByteBuffer frame) {
+    private void deliver(int from, SimNode target, ByteBuffer frame) {
         double ms = 0.05 + random.nextDouble() * 0.5;
         if (mix.delayMs > 0 && random.nextInt(8) == 0) {
             ms += random.nextDouble() * mix.delayMs;
         }
-        int connection = ended[from][target.id];
-        scheduler.in(
+        int connection = disconnects[from][target.id];
+        scheduler.schedule(
                 (long) (ms * SimScheduler.MS),
                 () -> {
-                    if (!cut[from][target.id] && ended[from][target.id] == connection) {
+                    if (!partitioned[from][target.id] && disconnects[from][target.id] == connection) {
                         target.receive(from, frame.duplicate());
                     }
                 });
     }
 
     /// Cuts something: one direction, one pair, one node from all.
-    void cutSomething() {
+    void partitionRandomly() {
         int a = 1 + random.nextInt(members.size());
         int b = 1 + random.nextInt(members.size());
-        for (boolean[] row : known) {
+        for (boolean[] row : detected) {
             for (int to = 0; to < row.length; to++) {
                 row[to] = random.nextBoolean();
             }
         }
         switch (random.nextInt(4)) {
-            case 0 -> cut[a][b] = a != b;
+            case 0 -> partitioned[a][b] = a != b;
             case 1 -> {
-                cut[a][b] = a != b;
-                cut[b][a] = a != b;
+                partitioned[a][b] = a != b;
+                partitioned[b][a] = a != b;
             }
             default -> isolate(a);
         }
     }
 
     /// The connections between two nodes end, and both notice soon.
-    void endConnections() {
+    void dropConnections() {
         int a = 1 + random.nextInt(members.size());
         int b = 1 + random.nextInt(members.size());
         if (a != b) {
-            ended[a][b]++;
-            ended[b][a]++;
-            tellEnded(a, b);
-            tellEnded(b, a);
+            disconnects[a][b]++;
+            disconnects[b][a]++;
+            notifyDisconnected(a, b);
+            notifyDisconnected(b, a);
         }
     }
 
-    private void tellEnded(int node, int other) {
-        scheduler.in(random.nextInt(1_000_000), () -> members.get(node - 1).ended(other));
+    private void notifyDisconnected(int node, int other) {
+        scheduler.schedule(random.nextInt(1_000_000), () -> members.get(node - 1).onDisconnected(other));
     }
 
     /// The process of a node has ended: whoever wants to connect to it again is refused.
-    void refuses(SimMember gone) {
-        for (SimMember other : members) {
-            if (other != gone) {
-                scheduler.in(
+    void refuseConnections(SimNode dead) {
+        for (SimNode other : members) {
+            if (other != dead) {
+                scheduler.schedule(
                         (1 + random.nextInt(60)) * SimScheduler.MS,
                         () -> {
-                            if (!gone.up && !cut[other.id][gone.id] && !cut[gone.id][other.id]) {
-                                other.refused(gone.id);
+                            if (!dead.up && !partitioned[other.id][dead.id] && !partitioned[dead.id][other.id]) {
+                                other.onConnectionRefused(dead.id);
                             }
                         });
             }
@@ -299,14 +299,14 @@ final class SimNetwork {
     }
 
     void isolate(int node) {
-        for (int other = 1; other < cut.length; other++) {
-            cut[node][other] = other != node;
-            cut[other][node] = other != node;
+        for (int other = 1; other < partitioned.length; other++) {
+            partitioned[node][other] = other != node;
+            partitioned[other][node] = other != node;
         }
     }
 
-    void mend() {
-        for (boolean[] row : cut) {
+    void heal() {
+        for (boolean[] row : partitioned) {
             java.util.Arrays.fill(row, false);
         }
     }

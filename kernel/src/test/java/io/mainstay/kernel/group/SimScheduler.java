@@ -33,8 +33,8 @@ final class SimScheduler {
         trace ^= trace >>> 29;
     }
 
-    void in(long nanos, Runnable body) {
-        events.add(new Event(now + Math.max(0, nanos), sequence++, body));
+    void schedule(long nanos, Runnable task) {
+        events.add(new Event(now + Math.max(0, nanos), sequence++, task));
     }
 
     /// Runs the next event; false if there is none before `until`.

@@ -25,8 +25,8 @@ final class SteppedNode {
     final SimDisk disk;
     final SimClock clock = new SimClock(1_000_000);
     final List<ProbeMachine> machines = new ArrayList<>();
-    final List<Shelf> shelves = new ArrayList<>();
-    final List<Breaker> logs = new ArrayList<>();
+    final List<PayloadMachine> payloadMachines = new ArrayList<>();
+    final List<FaultInjector> logFaults = new ArrayList<>();
     SegmentedJournal journal;
     RaftGroups groups;
     private final JournalConfig journalConfig;
@@ -35,10 +35,10 @@ final class SteppedNode {
     private long snapshotLogBytes = Long.MAX_VALUE;
 
     /// The highest format level that the machines of the next process know.
-    int readsLevel = FormatLevel.NEWEST;
+    int supportedLevel = FormatLevel.NEWEST;
 
     /// Whether its threads behave as if no other node waited for it.
-    boolean alone = true;
+    boolean standalone = true;
 
     SteppedNode() throws IOException {
         this(new SimDisk(64 << 20), new JournalConfig(64 << 10, 0), 5);
@@ -61,8 +61,8 @@ final class SteppedNode {
     /// A new process on the same disk; returns when it leads all groups.
     void open() throws IOException {
         machines.clear();
-        shelves.clear();
-        logs.clear();
+        payloadMachines.clear();
+        logFaults.clear();
         started.clear();
         Platform platform = new Platform(clock, random.split(), disk, new QueuedThreads());
         journal = SegmentedJournal.open(journalConfig, platform);
@@ -74,18 +74,18 @@ final class SteppedNode {
                         journal,
                         id -> {
                             machines.add(new ProbeMachine());
-                            machines.getLast().readsLevel = readsLevel;
-                            shelves.add(new Shelf());
-                            return List.of(machines.getLast(), shelves.getLast());
+                            machines.getLast().supportedLevel = supportedLevel;
+                            payloadMachines.add(new PayloadMachine());
+                            return List.of(machines.getLast(), payloadMachines.getLast());
                         },
                         new Wiring());
-        for (int i = 0; i < 1_000 && !allLead(); i++) {
+        for (int i = 0; i < 1_000 && !leadsAllGroups(); i++) {
             clock.advance(Duration.ofMillis(10));
-            turn();
+            iterate();
         }
     }
 
-    private boolean allLead() {
+    private boolean leadsAllGroups() {
         return groups.hosted().stream()
                 .allMatch(group -> group.status().role() == RaftGroup.Role.LEADER);
     }
@@ -107,10 +107,10 @@ final class SteppedNode {
     }
 
     /// Each thread once.
-    void turn() {
-        groups.turns.drive();
-        groups.turns.syncJournal();
-        groups.turns.applyAll();
+    void iterate() {
+        groups.scheduler.drive();
+        groups.scheduler.syncJournal();
+        groups.scheduler.applyIteration();
         runStarted();
     }
 
@@ -121,11 +121,11 @@ final class SteppedNode {
     }
 
     /// One of the threads once.
-    void step(RandomGenerator chance) {
-        switch (chance.nextInt(4)) {
-            case 0 -> groups.turns.drive();
-            case 1 -> groups.turns.syncJournal();
-            case 2 -> groups.turns.applyAll();
+    void step(RandomGenerator picker) {
+        switch (picker.nextInt(4)) {
+            case 0 -> groups.scheduler.drive();
+            case 1 -> groups.scheduler.syncJournal();
+            case 2 -> groups.scheduler.applyIteration();
             default -> runStarted();
         }
     }
@@ -133,32 +133,32 @@ final class SteppedNode {
     /// Enough turns for anything that needs no time.
     void settle() {
         for (int i = 0; i < 20; i++) {
-            turn();
+            iterate();
         }
     }
 
     /// Lets time pass in steps in which nothing is missed.
-    void pass(Duration time) {
+    void advance(Duration time) {
         for (long ms = 0; ms < time.toMillis(); ms += 50) {
             clock.advance(Duration.ofMillis(50));
-            turn();
+            iterate();
         }
         settle();
     }
 
-    CompletableFuture<Outcome> propose(int group, Durability durability, long value) {
-        CompletableFuture<Outcome> told = new CompletableFuture<>();
+    CompletableFuture<ProposalOutcome> propose(int group, Durability durability, long value) {
+        CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
         groups.group(group).propose(proposal(durability, told, value, 0));
         return told;
     }
 
-    CompletableFuture<Outcome> propose(int group, long value) {
+    CompletableFuture<ProposalOutcome> propose(int group, long value) {
         return propose(group, Durability.QUORUM_FSYNC, value);
     }
 
     /// A completion that comes a second time fails the test that looks at the first.
     static Proposal proposal(
-            Durability durability, CompletableFuture<Outcome> told, long value, int padding) {
+            Durability durability, CompletableFuture<ProposalOutcome> told, long value, int padding) {
         Proposal proposal =
                 new Proposal(
                         durability,
@@ -172,8 +172,8 @@ final class SteppedNode {
     }
 
     /// A command for the group's [Shelf].
-    CompletableFuture<Outcome> shelve(int group, ByteBuffer command) {
-        CompletableFuture<Outcome> told = new CompletableFuture<>();
+    CompletableFuture<ProposalOutcome> proposeToPayloadMachine(int group, ByteBuffer command) {
+        CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, told::complete);
         proposal.add(MachineId.QUEUES, 1, command);
         groups.group(group).propose(proposal);
@@ -190,24 +190,24 @@ final class SteppedNode {
         }
 
         @Override
-        boolean alone() {
-            return alone;
+        boolean isStandalone() {
+            return standalone;
         }
 
         /// Small, so that bodies are read from the journal and where they lie is packed.
         @Override
-        BodyCache bodyCache() {
-            return new BodyCache(8_000, 3);
+        PayloadCache newPayloadCache() {
+            return new PayloadCache(8_000, 3);
         }
 
         @Override
-        GroupLog log(int group, Journal ofNode, Snapshots snapshots) {
-            if (logs.size() <= group) {
-                logs.add(new Breaker(() -> {}));
+        JournalRaftLog newLog(int group, Journal ofNode, SnapshotStore snapshots) {
+            if (logFaults.size() <= group) {
+                logFaults.add(new FaultInjector(() -> {}));
             }
             SimLog log =
-                    new SimLog(group, ofNode, snapshots, new SimChecker(4, new ShelfWorkload()));
-            log.breaker = logs.get(group);
+                    new SimLog(group, ofNode, snapshots, new SimChecker(4, new PayloadWorkload()));
+            log.faultInjector = logFaults.get(group);
             return log;
         }
     }

@@ -17,7 +17,7 @@ final class StoppingDisk extends ForwardingDisk {
         this.left = changes;
     }
 
-    boolean stopped() {
+    boolean isStopped() {
         return left < 0;
     }
 

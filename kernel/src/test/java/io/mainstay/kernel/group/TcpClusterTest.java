@@ -35,9 +35,9 @@ class TcpClusterTest {
 
     @TempDir Path directory;
 
-    private final List<Member> members = new ArrayList<>();
+    private final List<ClusterNode> members = new ArrayList<>();
 
-    private final class Member implements AutoCloseable {
+    private final class ClusterNode implements AutoCloseable {
         final TcpPeerLink link;
         final InetSocketAddress address;
         final SegmentedJournal journal;
@@ -46,7 +46,7 @@ class TcpClusterTest {
         boolean closed;
 
         /// @param founded together with all others, or by one that the others join
-        Member(int id, boolean founded) throws Exception {
+        ClusterNode(int id, boolean bootstrappedTogether) throws Exception {
             Platform platform = RealPlatform.at(directory.resolve("node-" + id));
             new NodeIdentity(
                             NodeIdentity.FORMAT,
@@ -55,7 +55,7 @@ class TcpClusterTest {
                             0,
                             "tcp",
                             new Uuid(77, id),
-                            !founded && id > 1)
+                            !bootstrappedTogether && id > 1)
                     .write(platform.disk());
             link = new TcpPeerLink(platform.threads());
             address = link.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -71,10 +71,10 @@ class TcpClusterTest {
                             },
                             new GroupWiring(link) {
                                 @Override
-                                Voters founders(NodeIdentity identity) {
-                                    return founded
-                                            ? SimMember.voters(VOTERS)
-                                            : Voters.alone(identity);
+                                InitialVoters initialVoters(NodeIdentity identity) {
+                                    return bootstrappedTogether
+                                            ? SimNode.voters(VOTERS)
+                                            : InitialVoters.soleVoter(identity);
                                 }
                             });
         }
@@ -92,12 +92,12 @@ class TcpClusterTest {
 
     @AfterEach
     void close() throws Exception {
-        for (Member member : members) {
+        for (ClusterNode member : members) {
             member.close();
         }
     }
 
-    private Member leader() {
+    private ClusterNode leader() {
         await().atMost(LONG)
                 .until(
                         () ->
@@ -113,32 +113,32 @@ class TcpClusterTest {
                 .orElseThrow();
     }
 
-    private static RaftGroup.Role role(Member member) {
+    private static RaftGroup.Role role(ClusterNode member) {
         return member.groups.group(1).status().role();
     }
 
-    private long apply(Member leader, int commands) throws Exception {
-        List<CompletableFuture<Outcome>> all = new ArrayList<>();
+    private long apply(ClusterNode leader, int commands) throws Exception {
+        List<CompletableFuture<ProposalOutcome>> all = new ArrayList<>();
         for (int i = 0; i < commands; i++) {
-            CompletableFuture<Outcome> told = new CompletableFuture<>();
+            CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
             Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, told::complete);
             proposal.add(MachineId.PROBE, 1, ByteBuffer.allocate(100).putLong(0, i));
             leader.groups.group(1).submit(proposal, false);
             all.add(told);
         }
         long applied = 0;
-        for (CompletableFuture<Outcome> one : all) {
-            Outcome outcome = one.get(60, TimeUnit.SECONDS);
-            assertThat(outcome).isInstanceOf(Outcome.Applied.class);
+        for (CompletableFuture<ProposalOutcome> one : all) {
+            ProposalOutcome outcome = one.get(60, TimeUnit.SECONDS);
+            assertThat(outcome).isInstanceOf(ProposalOutcome.Applied.class);
             applied++;
         }
         return applied;
     }
 
-    private void start(boolean founded) throws Exception {
+    private void start(boolean bootstrappedTogether) throws Exception {
         Map<Integer, InetSocketAddress> addresses = new HashMap<>();
         for (int id = 1; id <= VOTERS; id++) {
-            members.add(new Member(id, founded));
+            members.add(new ClusterNode(id, bootstrappedTogether));
             addresses.put(id, members.getLast().address);
         }
         for (int id = 1; id <= VOTERS; id++) {
@@ -151,12 +151,12 @@ class TcpClusterTest {
 
     /// A node that ran alone gets two more; then it hands its leadership over and goes.
     @Test
-    void aNodeIsJoinedByTwoOthersAndMayGo() throws Exception {
+    void standaloneNodeIsJoinedByTwoOthersAndLeaves() throws Exception {
         start(false);
-        Member first = leader();
+        ClusterNode first = leader();
         long applied = apply(first, 500);
         for (int id = 2; id <= VOTERS; id++) {
-            Member next = members.get(id - 1);
+            ClusterNode next = members.get(id - 1);
             String directory = next.groups.directoryId();
             int node = id;
             await().atMost(LONG)
@@ -175,13 +175,13 @@ class TcpClusterTest {
     @Test
     void aFollowerForwardsACommandOf33MiB() throws Exception {
         start(true);
-        Member leader = leader();
-        Member follower = members.get((members.indexOf(leader) + 1) % VOTERS);
+        ClusterNode leader = leader();
+        ClusterNode follower = members.get((members.indexOf(leader) + 1) % VOTERS);
         byte[] command = new byte[33 << 20];
         new SplittableRandom(1).nextBytes(command);
         CommandBatcher<Object> batcher =
                 new CommandBatcher<>(
-                        follower.groups.group(1), MachineId.PROBE, 1 << 20, new AsIs());
+                        follower.groups.group(1), MachineId.PROBE, 1 << 20, new PassThroughFailures());
         await().atMost(LONG)
                 .until(
                         () -> {
@@ -189,17 +189,17 @@ class TcpClusterTest {
                             batcher.submit(1, ByteBuffer.wrap(command), false, reply::complete);
                             return reply.get() instanceof Long;
                         });
-        long name = WatchedMachine.nameOf(ByteBuffer.wrap(command));
-        for (Member member : members) {
-            await().atMost(LONG).until(() -> member.machines.get(1).largeCommandName == name);
+        long name = CheckedMachine.idOf(ByteBuffer.wrap(command));
+        for (ClusterNode member : members) {
+            await().atMost(LONG).until(() -> member.machines.get(1).largeCommandChecksum == name);
             await().atMost(LONG)
                     .until(() -> member.groups.group(1).largeCommands().reservedBytes() == 0);
         }
     }
 
-    private static final class AsIs implements CommandBatcher.Unanswered<Object> {
+    private static final class PassThroughFailures implements CommandBatcher.FailureReplyFactory<Object> {
         @Override
-        public Object refused(Outcome.Refused refused) {
+        public Object rejected(ProposalOutcome.Rejected refused) {
             return refused;
         }
 
@@ -210,17 +210,17 @@ class TcpClusterTest {
     }
 
     @Test
-    void aLeaderThatGoesIsReplacedAndNothingIsLost() throws Exception {
+    void leaderFailoverLosesNothing() throws Exception {
         start(true);
-        Member first = leader();
+        ClusterNode first = leader();
         long applied = apply(first, 500);
         assertThat(applied).isPositive();
         first.close();
-        Member second = leader();
+        ClusterNode second = leader();
         assertThat(second).isNotSameAs(first);
         applied += apply(second, 500);
         long expected = applied;
-        for (Member member : members) {
+        for (ClusterNode member : members) {
             if (!member.closed) {
                 await().atMost(LONG).until(() -> member.machines.get(1).publishedCount >= expected);
             }

@@ -2,7 +2,7 @@ package io.mainstay.kernel.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.group.Voters.Voter;
+import io.mainstay.kernel.group.InitialVoters.Voter;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
@@ -35,7 +35,7 @@ import java.util.SplittableRandom;
 /// repaired it and the cure can go.
 class UpstreamDefectsTest {
 
-    private static final Voters ALL = SimMember.voters(3);
+    private static final InitialVoters ALL = SimNode.voters(3);
 
     private Platform platform;
     private SegmentedJournal journal;
@@ -54,14 +54,14 @@ class UpstreamDefectsTest {
     }
 
     private static VoterSet voters(int... ids) {
-        return new Voters(
+        return new InitialVoters(
                         java.util.Arrays.stream(ids)
                                 .mapToObj(id -> (Voter) ALL.all().get(id - 1))
                                 .toList())
-                .set();
+                .toVoterSet();
     }
 
-    private static void append(GroupLog log, VoterSet voters) {
+    private static void append(JournalRaftLog log, VoterSet voters) {
         log.appendAsFollower(
                 MemoryRecords.withVotersRecord(
                         log.endOffset().offset(),
@@ -73,13 +73,13 @@ class UpstreamDefectsTest {
     }
 
     @Test
-    void votersWrittenAgainAfterACutAreNotSeen() throws IOException {
+    void votersRewrittenAfterATruncationAreNotSeen() throws IOException {
         journal.replay((type, group, base, last, epoch, end, payload) -> {});
         GroupWiring wiring = new GroupWiring(PeerLink.NONE);
-        GroupParts parts =
-                GroupParts.make(0, 1, true, platform, journal, new BodyCache(0, 1), wiring);
-        parts.beginIfNew(new Voters(List.of(ALL.all().getFirst())));
-        GroupLog log = parts.log();
+        GroupStorage parts =
+                GroupStorage.open(0, 1, true, platform, journal, new PayloadCache(0, 1), wiring);
+        parts.bootstrapIfNew(new InitialVoters(List.of(ALL.all().getFirst())));
+        JournalRaftLog log = parts.log();
         KRaftControlRecordStateMachine records =
                 new KRaftControlRecordStateMachine(
                         VoterSet.empty(),
@@ -99,7 +99,7 @@ class UpstreamDefectsTest {
         records.updateState();
         assertThat(records.lastVoterSet().voterIds()).as("the defect").containsExactly(1);
 
-        EngineAccess.cutControlRecords(records, 0);
+        EngineAccess.rewindControlRecords(records, 0);
         records.updateState();
         assertThat(records.lastVoterSet().voterIds())
                 .as("the cure")
@@ -117,18 +117,18 @@ class UpstreamDefectsTest {
                         .setVotedDirectoryId(ALL.all().getFirst().directoryId()));
     }
 
-    private QuorumState start(boolean cured) throws IOException {
+    private QuorumState start(boolean withWorkaround) throws IOException {
         GroupWiring wiring =
                 new GroupWiring(PeerLink.NONE) {
                     @Override
-                    Voters founders(NodeIdentity identity) {
+                    InitialVoters initialVoters(NodeIdentity identity) {
                         return ALL;
                     }
 
                     @Override
-                    JournalStateStore store(int group, int nodeId, Journal journal) {
-                        JournalStateStore store = cured ? cure(nodeId) : asStored(nodeId);
-                        store.replayed(lostElection());
+                    JournalStateStore newStateStore(int group, int nodeId, Journal journal) {
+                        JournalStateStore store = withWorkaround ? storeWithWorkaround(nodeId) : storeWithoutWorkaround(nodeId);
+                        store.onReplay(lostElection());
                         return store;
                     }
                 };
@@ -144,11 +144,11 @@ class UpstreamDefectsTest {
         return EngineAccess.quorum(groups.engine(0).client());
     }
 
-    private JournalStateStore cure(int nodeId) {
+    private JournalStateStore storeWithWorkaround(int nodeId) {
         return new JournalStateStore(0, nodeId, journal);
     }
 
-    private JournalStateStore asStored(int nodeId) {
+    private JournalStateStore storeWithoutWorkaround(int nodeId) {
         return new JournalStateStore(0, nodeId, journal) {
             @Override
             public Optional<ElectionState> readElectionState() {
@@ -162,23 +162,23 @@ class UpstreamDefectsTest {
     }
 
     @Test
-    void aCandidateThatLostComesUpAsCandidateOfTheSameTerm() throws IOException {
+    void losingCandidateRestartsAsCandidateOfTheSameTerm() throws IOException {
         QuorumState quorum = start(false);
         assertThat(quorum.isCandidate()).as("the defect").isTrue();
         assertThat(quorum.epoch()).isEqualTo(5);
     }
 
     @Test
-    void withTheCureItComesUpWithoutLeaderInTheSameTerm() throws IOException {
+    void withTheWorkaroundItRestartsWithoutALeaderInTheSameTerm() throws IOException {
         QuorumState quorum = start(true);
         assertThat(quorum.isUnattached()).isTrue();
         assertThat(quorum.epoch()).isEqualTo(5);
     }
 
     @Test
-    void aVoteForSomebodyElseIsKept() {
-        JournalStateStore store = cure(3);
-        store.replayed(lostElection());
+    void voteForAnotherReplicaIsKept() {
+        JournalStateStore store = storeWithWorkaround(3);
+        store.onReplay(lostElection());
         ElectionState state = store.readElectionState().orElseThrow();
         assertThat(state.hasLeader()).isFalse();
         assertThat(state.votedKey().id()).isEqualTo(1);

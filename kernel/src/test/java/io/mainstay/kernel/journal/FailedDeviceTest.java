@@ -26,8 +26,8 @@ class FailedDeviceTest {
     private final List<Long> written = new ArrayList<>();
 
     @Test
-    void whatARestartConfirmsOutlivesTheMachine() throws Exception {
-        try (FailingDevice device = FailingDevice.make(directory)) {
+    void recordsAcknowledgedAfterARestartSurviveAReboot() throws Exception {
+        try (FailingDevice device = FailingDevice.create(directory)) {
             SegmentedJournal journal = open(device, new ArrayList<>());
             append(journal, 1_000);
             journal.sync();
@@ -35,7 +35,7 @@ class FailedDeviceTest {
             append(journal, LARGE);
             assertThatThrownBy(journal::sync).isInstanceOf(JournalFailedException.class);
             journal.close();
-            device.mend();
+            device.repair();
 
             List<Long> seen = new ArrayList<>();
             SegmentedJournal again = open(device, seen);
@@ -43,7 +43,7 @@ class FailedDeviceTest {
             append(again, 1_000);
             again.sync();
             again.close();
-            device.restart();
+            device.reboot();
 
             seen.clear();
             open(device, seen).close();

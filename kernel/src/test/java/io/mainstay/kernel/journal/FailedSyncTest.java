@@ -18,7 +18,7 @@ class FailedSyncTest {
 
     /// The restart that the log recommends confirms new records on top of them.
     @Test
-    void aRestartMakesDurableWhatItFinds() throws IOException {
+    void restartMakesRecoveredRecordsDurable() throws IOException {
         JournalFixture fixture = new JournalFixture(new SimDisk(1L << 30), 1);
         fixture.append(1, 5_000);
         fixture.sync();
@@ -41,7 +41,7 @@ class FailedSyncTest {
     /// Syncs fail at work and at starts, processes end and the current goes, in any order: what a sync covered is there, and each start succeeds that the
     /// disk lets succeed.
     @Test
-    void nothingSyncedIsLostWhateverFailedBefore() throws IOException {
+    void syncedRecordsSurviveAnySequenceOfFailures() throws IOException {
         int failures = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             JournalFixture fixture = new JournalFixture(new SimDisk(1L << 30), seed);
@@ -54,7 +54,7 @@ class FailedSyncTest {
                     fixture.disk.killProcess();
                 }
                 TreeMap<Long, byte[]> replayed = start(fixture);
-                assertThat(JournalFixture.isRunOf(fixture.written, replayed))
+                assertThat(JournalFixture.isContiguousSubset(fixture.written, replayed))
                         .describedAs("seed %d: nothing but what was written", seed)
                         .isTrue();
                 assertThat(replayed.keySet())
@@ -98,7 +98,7 @@ class FailedSyncTest {
             try {
                 fixture.journal = JournalFixture.open(fixture.disk, fixture.random, replayed);
                 return replayed;
-            } catch (Journal.DamagedJournalException e) {
+            } catch (Journal.CorruptJournalException e) {
                 throw e;
             } catch (IOException e) {
                 if (fixture.random.nextInt(4) == 0) {

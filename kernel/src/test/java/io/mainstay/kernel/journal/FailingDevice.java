@@ -25,15 +25,15 @@ final class FailingDevice implements AutoCloseable {
         this.mounted = directory.resolve("mounted");
     }
 
-    static FailingDevice make(Path directory) throws IOException, InterruptedException {
+    static FailingDevice create(Path directory) throws IOException, InterruptedException {
         FailingDevice device = new FailingDevice(directory);
         Files.createDirectory(device.store);
         Files.createDirectory(device.mounted);
-        device.need("mount", "-t", "tmpfs", "-o", "size=" + STORE_MIB + "m", "none", device.store);
+        device.runOrSkip("mount", "-t", "tmpfs", "-o", "size=" + STORE_MIB + "m", "none", device.store);
         try {
-            device.need("truncate", "-s", "64M", device.image);
+            device.runOrSkip("truncate", "-s", "64M", device.image);
             // No journal of its own: the blocks that fail are those of files.
-            device.need("mkfs.ext4", "-q", "-O", "^has_journal", device.image);
+            device.runOrSkip("mkfs.ext4", "-q", "-O", "^has_journal", device.image);
             device.mount();
         } catch (RuntimeException | Error | IOException e) {
             run("umount", device.store);
@@ -42,7 +42,7 @@ final class FailingDevice implements AutoCloseable {
         return device;
     }
 
-    private void need(Object... command) throws IOException, InterruptedException {
+    private void runOrSkip(Object... command) throws IOException, InterruptedException {
         String failure = run(command);
         assumeTrue(
                 failure.isEmpty(),
@@ -63,7 +63,7 @@ final class FailingDevice implements AutoCloseable {
     }
 
     private void mount() throws IOException, InterruptedException {
-        need("mount", "-o", "loop", image, mounted);
+        runOrSkip("mount", "-o", "loop", image, mounted);
     }
 
     /// Where the file system is.
@@ -74,18 +74,18 @@ final class FailingDevice implements AutoCloseable {
     /// From now on nothing can be written but where something other than zeros lies. A write must be larger than one request to the device (1 MiB or so) to fail:
     /// the device calls a request done of which only the first page had room.
     void fail() throws IOException, InterruptedException {
-        need("sync", "-f", mounted);
-        need("fallocate", "--dig-holes", image);
+        runOrSkip("sync", "-f", mounted);
+        runOrSkip("fallocate", "--dig-holes", image);
         run("dd", "if=/dev/urandom", "of=" + store.resolve("filler"), "bs=4k");
     }
 
-    void mend() throws IOException {
+    void repair() throws IOException {
         Files.delete(store.resolve("filler"));
     }
 
     /// As a start of the machine: what is in memory only is gone.
-    void restart() throws IOException, InterruptedException {
-        need("umount", mounted);
+    void reboot() throws IOException, InterruptedException {
+        runOrSkip("umount", mounted);
         mount();
     }
 

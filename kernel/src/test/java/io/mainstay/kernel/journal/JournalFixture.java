@@ -80,7 +80,7 @@ final class JournalFixture {
     }
 
     /// The records of `actual` are what was written, from the first of them to the last without a hole.
-    static boolean isRunOf(TreeMap<Long, byte[]> written, TreeMap<Long, byte[]> actual) {
+    static boolean isContiguousSubset(TreeMap<Long, byte[]> written, TreeMap<Long, byte[]> actual) {
         if (actual.isEmpty()) {
             return true;
         }

@@ -30,7 +30,7 @@ class PowerCutTest {
 
                 TreeMap<Long, byte[]> replayed = new TreeMap<>();
                 fixture.journal = JournalFixture.open(fixture.disk, fixture.random, replayed);
-                assertThat(JournalFixture.isRunOf(fixture.written, replayed))
+                assertThat(JournalFixture.isContiguousSubset(fixture.written, replayed))
                         .describedAs("seed %d: nothing but what was written", seed)
                         .isTrue();
                 assertThat(replayed.keySet())
@@ -40,10 +40,10 @@ class PowerCutTest {
                 // What did not survive is void: its positions are given to other records.
                 fixture.written.tailMap(fixture.journal.end(), false).clear();
                 cutBytes += fixture.journal.stats().bytesCutAtStart();
-                recycled += JournalFiles.names(fixture.disk).firstKey() > 1 ? 1 : 0;
+                recycled += JournalFiles.segmentNames(fixture.disk).firstKey() > 1 ? 1 : 0;
             }
             fixture.journal.close();
-            assertThat(JournalVerifier.verify(fixture.disk).damages())
+            assertThat(JournalVerifier.verify(fixture.disk).corruptions())
                     .describedAs("seed %d", seed)
                     .isEmpty();
         }

@@ -3,7 +3,7 @@ package io.mainstay.kernel.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.kernel.journal.Journal.DamagedJournalException;
+import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.platform.real.RealPlatform;
 
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ class SegmentedJournalTest {
     }
 
     @Test
-    void whatWasAppendedComesBackInOrder() throws IOException {
+    void appendedRecordsAreReplayedInOrder() throws IOException {
         List<String> expected = new ArrayList<>();
         try (SegmentedJournal journal = open(new ArrayList<>())) {
             for (int i = 0; i < 5_000; i++) {
@@ -72,7 +72,7 @@ class SegmentedJournalTest {
     }
 
     @Test
-    void segmentsThatNobodyNeedsAreUsedAgain() throws IOException {
+    void releasedSegmentsAreRecycled() throws IOException {
         try (SegmentedJournal journal = open(new ArrayList<>())) {
             for (int i = 0; i < 20_000; i++) {
                 long end = append(journal, 1, i, "entry " + i);
@@ -93,7 +93,7 @@ class SegmentedJournalTest {
     }
 
     @Test
-    void aTornTailIsCutAndDamageBelowTheMarkIsRefused() throws IOException {
+    void tornTailIsTruncatedAndCorruptionBelowTheMarkFails() throws IOException {
         SegmentedJournal journal = open(new ArrayList<>());
         for (int i = 0; i < 10; i++) {
             append(journal, 1, i, "entry " + i);
@@ -115,12 +115,12 @@ class SegmentedJournalTest {
         assertThat(reopened.stats().bytesCutAtStart()).isPositive();
         reopened.close();
 
-        for (int at = Segment.BLOCK_BYTES; at < end - 200; at += 13) {
+        for (int at = Segment.FILE_HEADER_BYTES; at < end - 200; at += 13) {
             byte[] flipped = whole.clone();
             flipped[at] ^= 4;
             Files.write(file, flipped);
             assertThatThrownBy(() -> open(new ArrayList<>()))
-                    .isInstanceOf(DamagedJournalException.class)
+                    .isInstanceOf(CorruptJournalException.class)
                     .hasMessageContaining("0000000000000001.seg");
         }
     }

@@ -36,15 +36,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 class PeerCallsTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);
-    private static final int TOO_LARGE = BulkLink.ANSWER_BYTES + 1;
+    private static final int TOO_LARGE = BulkLink.MAX_RESPONSE_BYTES + 1;
 
-    private static final PeerLink.Receiver NOBODY =
+    private static final PeerLink.Receiver NO_OP_RECEIVER =
             new PeerLink.Receiver() {
                 @Override
-                public void received(int node, ByteBuffer frame) {}
+                public void onFrame(int node, ByteBuffer frame) {}
 
                 @Override
-                public void ended(int node) {}
+                public void onDisconnected(int node) {}
             };
 
     private final Threads threads = new SystemThreads();
@@ -56,7 +56,7 @@ class PeerCallsTest {
     private TcpPeerLink listen(int node, int port) throws IOException {
         TcpPeerLink link = new TcpPeerLink(threads);
         links.add(link);
-        link.begin(node, "calls", NOBODY);
+        link.start(node, "calls", NO_OP_RECEIVER);
         addresses.put(
                 node, link.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
         return link;
@@ -83,13 +83,13 @@ class PeerCallsTest {
         return StandardCharsets.UTF_8.decode(bytes).toString();
     }
 
-    private static ByteBuffer get(CompletionStage<ByteBuffer> answer) throws Exception {
-        return answer.toCompletableFuture().get(60, TimeUnit.SECONDS);
+    private static ByteBuffer get(CompletionStage<ByteBuffer> response) throws Exception {
+        return response.toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
-    private static PeerCallException failure(CompletionStage<ByteBuffer> answer) throws Exception {
+    private static PeerCallException failure(CompletionStage<ByteBuffer> response) throws Exception {
         try {
-            get(answer);
+            get(response);
             throw new AssertionError("it was answered");
         } catch (ExecutionException e) {
             return (PeerCallException) e.getCause();
@@ -97,7 +97,7 @@ class PeerCallsTest {
     }
 
     /// Asks until the connection stands.
-    private static ByteBuffer first(PeerCalls calls, String request) {
+    private static ByteBuffer callWhenConnected(PeerCalls calls, String request) {
         AtomicInteger tried = new AtomicInteger();
         return await().atMost(LONG)
                 .ignoreExceptions()
@@ -106,18 +106,18 @@ class PeerCallsTest {
                             tried.incrementAndGet();
                             return get(calls.call(2, CallKind.PROBE, bytes(request), LONG));
                         },
-                        answer -> true);
+                        response -> true);
     }
 
     @Test
-    void aCallIsAnsweredByTheOtherNodeAndByThisOne() throws Exception {
+    void remoteAndLocalCallsGetResponses() throws Exception {
         PeerCalls.Handler greet =
                 (node, request) ->
                         CompletableFuture.completedFuture(
                                 bytes("node " + node + ", " + text(request)));
         one.calls().serve(CallKind.PROBE, greet);
         two.calls().serve(CallKind.PROBE, greet);
-        assertThat(text(first(one.calls(), "hello"))).isEqualTo("node 1, hello");
+        assertThat(text(callWhenConnected(one.calls(), "hello"))).isEqualTo("node 1, hello");
         assertThat(text(get(one.calls().call(1, CallKind.PROBE, bytes("me"), LONG))))
                 .isEqualTo("node 1, me");
         List<CompletionStage<ByteBuffer>> many = new ArrayList<>();
@@ -130,7 +130,7 @@ class PeerCallsTest {
     }
 
     @Test
-    void aCallThatBringsNothingSaysWhy() throws Exception {
+    void failedCallReportsItsReason() throws Exception {
         List<CompletableFuture<ByteBuffer>> open = new ArrayList<>();
         two.calls()
                 .serve(
@@ -155,14 +155,14 @@ class PeerCallsTest {
                                 }
                             }
                         });
-        first(one.calls(), "there");
+        callWhenConnected(one.calls(), "there");
         for (var each :
                 Map.of("throw", "not so", "fail", "later no", "large", TOO_LARGE + " bytes")
                         .entrySet()) {
-            PeerCallException refused =
+            PeerCallException rejected =
                     failure(one.calls().call(2, CallKind.PROBE, bytes(each.getKey()), LONG));
-            assertThat(refused.reason()).isEqualTo(Reason.REFUSED);
-            assertThat(refused)
+            assertThat(rejected.reason()).isEqualTo(Reason.REJECTED);
+            assertThat(rejected)
                     .hasMessageContaining("node 2")
                     .hasMessageContaining(each.getValue());
         }
@@ -172,7 +172,7 @@ class PeerCallsTest {
                 .isEqualTo(Reason.UNREACHABLE);
         ByteBuffer large = ByteBuffer.allocate(TOO_LARGE);
         assertThat(failure(one.calls().call(2, CallKind.PROBE, large, LONG)).reason())
-                .isEqualTo(Reason.REFUSED);
+                .isEqualTo(Reason.REJECTED);
         Duration short_ = Duration.ofMillis(50);
         assertThat(failure(one.calls().call(2, CallKind.PROBE, bytes("wait"), short_)).reason())
                 .isEqualTo(Reason.UNKNOWN);
@@ -184,7 +184,7 @@ class PeerCallsTest {
     }
 
     @Test
-    void noMoreCallsWaitThanAllowed() throws Exception {
+    void pendingCallsAreLimited() throws Exception {
         CompletableFuture<ByteBuffer> never = new CompletableFuture<>();
         two.calls()
                 .serve(
@@ -193,24 +193,24 @@ class PeerCallsTest {
                                 request.hasRemaining()
                                         ? CompletableFuture.completedFuture(request)
                                         : never);
-        first(one.calls(), "there");
-        for (int i = 0; i < PeerLimits.DEFAULT.calls(); i++) {
+        callWhenConnected(one.calls(), "there");
+        for (int i = 0; i < PeerLimits.DEFAULT.maxPendingCalls(); i++) {
             one.calls().call(2, CallKind.PROBE, bytes(""), LONG);
         }
         assertThat(failure(one.calls().call(2, CallKind.PROBE, bytes("one more"), LONG)))
                 .hasMessageContaining("1024 calls to node 2 wait already");
         never.complete(bytes(""));
-        assertThat(text(first(one.calls(), "again"))).isEqualTo("again");
+        assertThat(text(callWhenConnected(one.calls(), "again"))).isEqualTo("again");
     }
 
-    private static final byte[] FILE = new byte[5 * PeerFiles.PIECE_BYTES / 2];
+    private static final byte[] FILE = new byte[5 * PeerFileTransfer.CHUNK_BYTES / 2];
 
     static {
         new Random(3).nextBytes(FILE);
     }
 
-    private static void offer(TcpPeerLink link, Threads threads) {
-        new PeerFiles(link.bulkCalls(), new SystemClock(), threads)
+    private static void serveFile(TcpPeerLink link, Threads threads) {
+        new PeerFileTransfer(link.bulkCalls(), new SystemClock(), threads)
                 .serve(
                         CallKind.PROBE,
                         (node, request, position, target) -> {
@@ -233,9 +233,9 @@ class PeerCallsTest {
     }
 
     @Test
-    void aFileIsReadAsAStreamThatOutlivesItsConnection() throws Exception {
-        offer(two, threads);
-        PeerFiles files = new PeerFiles(one.bulkCalls(), new SystemClock(), threads);
+    void fileStreamResumesAfterAReconnect() throws Exception {
+        serveFile(two, threads);
+        PeerFileTransfer files = new PeerFileTransfer(one.bulkCalls(), new SystemClock(), threads);
         try (InputStream stream = files.open(2, CallKind.PROBE, bytes("file"), LONG)) {
             byte[] read = new byte[FILE.length];
             assertThat(stream.readNBytes(read, 0, 100_000)).isEqualTo(100_000);
@@ -243,7 +243,7 @@ class PeerCallsTest {
             two.close();
             TcpPeerLink again = listen(2, port);
             again.connect(Map.of(1, addresses.get(1)));
-            offer(again, threads);
+            serveFile(again, threads);
             assertThat(stream.readNBytes(read, 100_000, FILE.length - 100_000))
                     .isEqualTo(FILE.length - 100_000);
             assertThat(read).isEqualTo(FILE);
@@ -261,22 +261,22 @@ class PeerCallsTest {
     }
 
     @Test
-    void aDriverThatHangsHoldsUpNoCall() throws Exception {
+    void blockedDriverDelaysNoCall() throws Exception {
         two.calls().serve(CallKind.PROBE, (_, asked) -> CompletableFuture.completedFuture(asked));
         CompletableFuture<Void> hangs = new CompletableFuture<>();
         CompletableFuture<Void> goesOn = new CompletableFuture<>();
-        two.carrier()
-                .lend(
+        two.ioPoller()
+                .runDriver(
                         () -> {
                             hangs.complete(null);
                             goesOn.join();
                         });
         try {
             hangs.get(60, TimeUnit.SECONDS);
-            assertThat(text(first(one.calls(), "anybody?"))).isEqualTo("anybody?");
+            assertThat(text(callWhenConnected(one.calls(), "anybody?"))).isEqualTo("anybody?");
         } finally {
             goesOn.complete(null);
         }
-        await().atMost(LONG).until(() -> one.readBy(2) != null && two.readBy(1) != null);
+        await().atMost(LONG).until(() -> one.versionsOf(2) != null && two.versionsOf(1) != null);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.mainstay.kernel.cluster.Authority;
+import io.mainstay.kernel.cluster.ClusterCa;
 import io.mainstay.kernel.group.PeerLink;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.real.FileDisk;
@@ -40,15 +40,15 @@ class PeerSecurityTest {
 
     private static final String CLUSTER = "secured";
     private static final Duration LONG = Duration.ofSeconds(60);
-    private static Authority authority;
+    private static ClusterCa ca;
 
     private final Threads threads = new SystemThreads();
     private final List<TcpPeerLink> links = new ArrayList<>();
     private final AtomicInteger frames = new AtomicInteger();
 
     @BeforeAll
-    static void found() throws Exception {
-        authority = Authority.create(CLUSTER, Instant.now());
+    static void createCa() throws Exception {
+        ca = ClusterCa.create(CLUSTER, Instant.now());
     }
 
     @AfterEach
@@ -60,25 +60,25 @@ class PeerSecurityTest {
         TcpPeerLink link = new TcpPeerLink(threads);
         links.add(link);
         if (keys != null) {
-            link.secure(keys);
+            link.enableTls(keys);
         }
-        link.begin(
+        link.start(
                 node,
                 CLUSTER,
                 new PeerLink.Receiver() {
                     @Override
-                    public void received(int from, ByteBuffer frame) {
+                    public void onFrame(int from, ByteBuffer frame) {
                         frames.incrementAndGet();
                     }
 
                     @Override
-                    public void ended(int other) {}
+                    public void onDisconnected(int other) {}
                 });
         return link;
     }
 
     private static PeerKeys keys(int node) throws Exception {
-        return authority.keysFor(CLUSTER, node, Instant.now());
+        return ca.issueKeys(CLUSTER, node, Instant.now());
     }
 
     private static InetSocketAddress listen(TcpPeerLink link) throws IOException {
@@ -90,11 +90,11 @@ class PeerSecurityTest {
     }
 
     private static boolean reaches(TcpPeerLink link, int node) {
-        return link.ask(node, bytes("here"));
+        return link.sendRequest(node, bytes("here"));
     }
 
     @Test
-    void nodesOfOneClusterTalk() throws Exception {
+    void nodesOfOneClusterConnect() throws Exception {
         TcpPeerLink one = link(1, keys(1));
         TcpPeerLink two = link(2, keys(2));
         InetSocketAddress ofOne = listen(one);
@@ -104,26 +104,26 @@ class PeerSecurityTest {
         await().atMost(LONG).until(() -> reaches(one, 2) && reaches(two, 1));
         await().atMost(LONG).until(() -> frames.get() >= 2);
         // A renewed certificate serves the next connection.
-        two.secure(keys(2));
+        two.enableTls(keys(2));
         one.connect(Map.of());
         one.connect(Map.of(2, ofTwo));
         await().atMost(LONG).until(() -> reaches(one, 2));
     }
 
     @Test
-    void whoHasNoCertificateOfTheClusterForItsNumberIsRefused() throws Exception {
+    void nodeWithoutAClusterCertificateForItsIdIsRejected() throws Exception {
         TcpPeerLink one = link(1, keys(1));
         InetSocketAddress ofOne = listen(one);
         one.connect(Map.of(2, ofOne, 3, ofOne));
-        Authority others = Authority.create(CLUSTER, Instant.now());
+        ClusterCa others = ClusterCa.create(CLUSTER, Instant.now());
         Instant longAgo = Instant.now().minus(Duration.ofDays(91));
         List<TcpPeerLink> refused =
                 List.of(
                         link(2, null),
                         link(2, keys(3)),
-                        link(2, others.keysFor(CLUSTER, 2, Instant.now())),
-                        link(2, authority.keysFor(CLUSTER, 2, longAgo)),
-                        link(2, authority.keysFor("another", 2, Instant.now())));
+                        link(2, others.issueKeys(CLUSTER, 2, Instant.now())),
+                        link(2, ca.issueKeys(CLUSTER, 2, longAgo)),
+                        link(2, ca.issueKeys("another", 2, Instant.now())));
         refused.forEach(each -> each.connect(Map.of(1, ofOne)));
         TcpPeerLink good = link(3, keys(3));
         for (int i = 0; i < 3; i++) {
@@ -138,18 +138,18 @@ class PeerSecurityTest {
         int counted = frames.get();
         try (Socket plain = new Socket(ofOne.getAddress(), ofOne.getPort())) {
             RawPeer raw = new RawPeer(plain);
-            raw.send(new Hello(Lane.RAFT, 2, 1, CLUSTER).encode());
+            raw.send(new PeerHello(PeerLane.RAFT, 2, 1, CLUSTER).encode());
             raw.send(io.netty.buffer.Unpooled.wrappedBuffer(new byte[100]));
-            raw.awaitEnd();
+            raw.awaitClose();
         }
         assertThat(frames).hasValueLessThanOrEqualTo(counted + 3);
     }
 
     @Test
-    void whoWantsToJoinKnowsTheClusterByItsFingerprint() throws Exception {
+    void joiningNodeAuthenticatesTheClusterByFingerprint() throws Exception {
         TcpPeerLink one = link(1, keys(1));
         InetSocketAddress ofOne = listen(one);
-        one.joins()
+        one.joinCalls()
                 .serve(
                         CallKind.CLUSTER,
                         (node, request) -> {
@@ -158,46 +158,46 @@ class PeerSecurityTest {
                                     ? CompletableFuture.completedFuture(bytes("welcome"))
                                     : CompletableFuture.failedFuture(new IOException("no"));
                         });
-        byte[] print = authority.fingerprint();
-        assertThat(JoinCall.ask(ofOne, print, bytes("please"), LONG)).isEqualTo(bytes("welcome"));
-        assertThatThrownBy(() -> JoinCall.ask(ofOne, print, bytes("now"), LONG))
+        byte[] print = ca.fingerprint();
+        assertThat(JoinClient.call(ofOne, print, bytes("please"), LONG)).isEqualTo(bytes("welcome"));
+        assertThatThrownBy(() -> JoinClient.call(ofOne, print, bytes("now"), LONG))
                 .isInstanceOf(PeerCallException.class)
                 .hasMessage("no");
-        assertThatThrownBy(() -> JoinCall.ask(ofOne, new byte[32], bytes("please"), LONG))
+        assertThatThrownBy(() -> JoinClient.call(ofOne, new byte[32], bytes("please"), LONG))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("another cluster");
     }
 
     @Test
-    void whoIsCutOffBeforeAnAnswerAsksAgain() throws Exception {
+    void joinIsRetriedAfterAPrematureClose() throws Exception {
         TcpPeerLink one = link(1, keys(1));
         InetSocketAddress ofOne = listen(one);
-        one.joins()
+        one.joinCalls()
                 .serve(
                         CallKind.CLUSTER,
                         (node, request) -> CompletableFuture.completedFuture(bytes("welcome")));
         try (ServerSocket front = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             InetSocketAddress address = new InetSocketAddress("127.0.0.1", front.getLocalPort());
-            Thread.ofVirtual().start(() -> cutTwiceThenPassOn(front, ofOne));
-            assertThat(JoinCall.ask(address, authority.fingerprint(), bytes("please"), LONG))
+            Thread.ofVirtual().start(() -> dropTwiceThenForward(front, ofOne));
+            assertThat(JoinClient.call(address, ca.fingerprint(), bytes("please"), LONG))
                     .isEqualTo(bytes("welcome"));
         }
     }
 
-    private static void cutTwiceThenPassOn(ServerSocket front, InetSocketAddress to) {
+    private static void dropTwiceThenForward(ServerSocket front, InetSocketAddress to) {
         try {
             front.accept().close();
             front.accept().close();
             Socket caller = front.accept();
             Socket called = new Socket(to.getAddress(), to.getPort());
-            Thread.ofVirtual().start(() -> pass(called, caller));
-            pass(caller, called);
+            Thread.ofVirtual().start(() -> forward(called, caller));
+            forward(caller, called);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static void pass(Socket from, Socket to) {
+    private static void forward(Socket from, Socket to) {
         try (from;
                 to) {
             from.getInputStream().transferTo(to.getOutputStream());
@@ -207,7 +207,7 @@ class PeerSecurityTest {
     }
 
     @Test
-    void keysAreKeptForTheirOwnerOnly(@TempDir Path directory) throws Exception {
+    void keysAreReadableByTheirOwnerOnly(@TempDir Path directory) throws Exception {
         FileDisk disk = new FileDisk(directory);
         assertThat(PeerKeys.read(disk)).isNull();
         PeerKeys kept = keys(7);
@@ -217,8 +217,8 @@ class PeerSecurityTest {
                         PosixFilePermissions.toString(
                                 Files.getPosixFilePermissions(directory.resolve("peer.pem"))))
                 .isEqualTo("rw-------");
-        assertThat(Authority.isDue(kept, Instant.now())).isFalse();
-        assertThat(Authority.isDue(kept, Instant.now().plus(Duration.ofDays(61)))).isTrue();
+        assertThat(ClusterCa.needsRenewal(kept, Instant.now())).isFalse();
+        assertThat(ClusterCa.needsRenewal(kept, Instant.now().plus(Duration.ofDays(61)))).isTrue();
         Files.writeString(directory.resolve("peer.pem"), "-----BEGIN NOTHING-----");
         assertThatThrownBy(() -> PeerKeys.read(disk))
                 .isInstanceOf(IOException.class)

@@ -29,8 +29,8 @@ final class RawPeer implements AutoCloseable {
         out = new DataOutputStream(socket.getOutputStream());
     }
 
-    static Hello hello(int from, int to) {
-        return new Hello(Lane.RAFT, from, to, CLUSTER);
+    static PeerHello hello(int from, int to) {
+        return new PeerHello(PeerLane.RAFT, from, to, CLUSTER);
     }
 
     void write(byte[] bytes) throws IOException {
@@ -52,15 +52,15 @@ final class RawPeer implements AutoCloseable {
     /// Takes the next connection for frames of raft groups, and says hello as the node that was called.
     ///
     /// @param reads the versions of messages that this node knows
-    static RawPeer greet(ServerSocket server, int from, MessageVersions reads) throws IOException {
+    static RawPeer acceptHandshake(ServerSocket server, int from, MessageVersions reads) throws IOException {
         while (true) {
             RawPeer peer = new RawPeer(server.accept());
             try {
-                Hello caller = Hello.decode(peer.receive());
-                if (caller.lane() == Lane.RAFT.code) {
-                    Hello usual = hello(from, caller.from());
-                    Hello told =
-                            new Hello(
+                PeerHello caller = PeerHello.decode(peer.receive());
+                if (caller.lane() == PeerLane.RAFT.code) {
+                    PeerHello usual = hello(from, caller.from());
+                    PeerHello hello =
+                            new PeerHello(
                                     usual.oldest(),
                                     usual.newest(),
                                     usual.lane(),
@@ -69,7 +69,7 @@ final class RawPeer implements AutoCloseable {
                                     CLUSTER,
                                     reads);
                     // What a later release adds at the end is passed over.
-                    peer.send(told.encode().writeLong(4711));
+                    peer.send(hello.encode().writeLong(4711));
                     return peer;
                 }
             } catch (IOException gone) {
@@ -80,7 +80,7 @@ final class RawPeer implements AutoCloseable {
     }
 
     /// Reads until the other side ends the connection.
-    void awaitEnd() throws IOException {
+    void awaitClose() throws IOException {
         try {
             while (in.read() >= 0) {
                 // What it still has to say.

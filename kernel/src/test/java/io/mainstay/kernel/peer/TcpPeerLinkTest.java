@@ -50,19 +50,19 @@ class TcpPeerLinkTest {
     private final Map<TcpPeerLink, InetSocketAddress> addresses = new HashMap<>();
 
     /// Notes what comes, and which connections ended.
-    private static final class Ear implements PeerLink.Receiver {
+    private static final class RecordingReceiver implements PeerLink.Receiver {
         final List<Integer> from = new CopyOnWriteArrayList<>();
         final List<ByteBuffer> frames = new CopyOnWriteArrayList<>();
         final List<Integer> ended = new CopyOnWriteArrayList<>();
 
         @Override
-        public void received(int node, ByteBuffer frame) {
+        public void onFrame(int node, ByteBuffer frame) {
             from.add(node);
             frames.add(frame);
         }
 
         @Override
-        public void ended(int node) {
+        public void onDisconnected(int node) {
             ended.add(node);
         }
     }
@@ -71,17 +71,17 @@ class TcpPeerLinkTest {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
-    private TcpPeerLink listen(int node, int port, Ear ear) throws IOException {
-        return listen(node, port, ear, Names.SYSTEM);
+    private TcpPeerLink listen(int node, int port, RecordingReceiver receiver) throws IOException {
+        return listen(node, port, receiver, HostResolver.SYSTEM);
     }
 
-    private TcpPeerLink listen(int node, int port, Ear ear, Names names) throws IOException {
-        return listen(node, port, ear, new TcpPeerLink(threads, names, LIMITS));
+    private TcpPeerLink listen(int node, int port, RecordingReceiver receiver, HostResolver resolver) throws IOException {
+        return listen(node, port, receiver, new TcpPeerLink(threads, resolver, LIMITS));
     }
 
-    private TcpPeerLink listen(int node, int port, Ear ear, TcpPeerLink link) throws IOException {
+    private TcpPeerLink listen(int node, int port, RecordingReceiver receiver, TcpPeerLink link) throws IOException {
         links.add(link);
-        link.begin(node, RawPeer.CLUSTER, ear);
+        link.start(node, RawPeer.CLUSTER, receiver);
         addresses.put(link, link.listen(loopback(port)));
         return link;
     }
@@ -91,11 +91,11 @@ class TcpPeerLinkTest {
         links.forEach(TcpPeerLink::close);
     }
 
-    private static void askWhenConnected(TcpPeerLink link, int node, ByteBuffer frame) {
+    private static void sendWhenConnected(TcpPeerLink link, int node, ByteBuffer frame) {
         await().atMost(LONG)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))
-                .until(() -> link.ask(node, frame.duplicate()));
+                .until(() -> link.sendRequest(node, frame.duplicate()));
     }
 
     private static ByteBuffer frame(int bytes, int number) {
@@ -103,63 +103,63 @@ class TcpPeerLinkTest {
     }
 
     @Test
-    void questionsAndAnswersArriveWholeAndInOrder() throws IOException {
-        Ear asker = new Ear();
-        Ear asked = new Ear();
+    void requestsAndResponsesArriveIntactAndInOrder() throws IOException {
+        RecordingReceiver asker = new RecordingReceiver();
+        RecordingReceiver asked = new RecordingReceiver();
         TcpPeerLink one = listen(1, 0, asker);
         TcpPeerLink two = listen(2, 0, asked);
         // Node 1 need not be reached from node 2 to get its answers.
         two.connect(Map.of(1, loopback(1)));
         one.connect(Map.of(2, addresses.get(two)));
         for (int i = 0; i < 300; i++) {
-            askWhenConnected(one, 2, frame(4 + i * 97, i));
+            sendWhenConnected(one, 2, frame(4 + i * 97, i));
         }
-        askWhenConnected(one, 2, frame(1 << 20, 300));
+        sendWhenConnected(one, 2, frame(1 << 20, 300));
         await().atMost(LONG).until(() -> asked.frames.size() == 301);
         for (int i = 0; i <= 300; i++) {
             assertThat(asked.from.get(i)).isEqualTo(1);
             assertThat(asked.frames.get(i).getInt(0)).isEqualTo(i);
             assertThat(asked.frames.get(i).remaining()).isEqualTo(i == 300 ? 1 << 20 : 4 + i * 97);
         }
-        two.answer(1, frame(8, 1));
-        two.answer(1, frame(100_000, 2));
+        two.sendResponse(1, frame(8, 1));
+        two.sendResponse(1, frame(100_000, 2));
         await().atMost(LONG).until(() -> asker.frames.size() == 2);
         assertThat(asker.from).containsExactly(2, 2);
         assertThat(asker.frames.get(1).getInt(0)).isEqualTo(2);
-        assertThat(one.readBy(2)).isEqualTo(MessageVersions.OURS);
-        assertThat(one.readBy(3)).isNull();
+        assertThat(one.versionsOf(2)).isEqualTo(MessageVersions.SUPPORTED);
+        assertThat(one.versionsOf(3)).isNull();
     }
 
     @Test
-    void whoAskedHearsThatTheConnectionEndedAndIsConnectedAgain() throws IOException {
-        Ear asker = new Ear();
+    void senderIsNotifiedOfADisconnectAndReconnects() throws IOException {
+        RecordingReceiver asker = new RecordingReceiver();
         TcpPeerLink one = listen(1, 0, asker);
-        TcpPeerLink two = listen(2, 0, new Ear());
+        TcpPeerLink two = listen(2, 0, new RecordingReceiver());
         int port = addresses.get(two).getPort();
         two.connect(Map.of(1, addresses.get(one)));
         one.connect(Map.of(2, addresses.get(two)));
-        askWhenConnected(one, 2, frame(8, 1));
+        sendWhenConnected(one, 2, frame(8, 1));
         two.close();
         await().atMost(LONG).until(() -> asker.ended.equals(List.of(2)));
-        assertThat(one.ask(2, frame(8, 2))).isFalse();
-        Ear again = new Ear();
+        assertThat(one.sendRequest(2, frame(8, 2))).isFalse();
+        RecordingReceiver again = new RecordingReceiver();
         listen(2, port, again).connect(Map.of(1, addresses.get(one)));
-        askWhenConnected(one, 2, frame(8, 3));
+        sendWhenConnected(one, 2, frame(8, 3));
         await().atMost(LONG).until(() -> !again.frames.isEmpty());
         assertThat(again.frames.getFirst().getInt(0)).isEqualTo(3);
     }
 
     @Test
-    void aConnectionOnWhichNothingComesIsClosedAndAnotherIsOpened() throws IOException {
-        Ear asker = new Ear();
+    void unresponsiveConnectionIsClosedAndReopened() throws IOException {
+        RecordingReceiver asker = new RecordingReceiver();
         TcpPeerLink one = listen(1, 0, asker);
         try (ServerSocket server = new ServerSocket()) {
             server.bind(loopback(0));
             one.connect(Map.of(2, loopback(server.getLocalPort())));
             for (int i = 0; i < 2; i++) {
-                try (RawPeer silent = RawPeer.greet(server, 2, MessageVersions.OURS)) {
+                try (RawPeer silent = RawPeer.acceptHandshake(server, 2, MessageVersions.SUPPORTED)) {
                     assertThat(silent.receive().readableBytes()).as("a question for life").isZero();
-                    silent.awaitEnd();
+                    silent.awaitClose();
                 }
             }
         }
@@ -167,89 +167,89 @@ class TcpPeerLinkTest {
     }
 
     @Test
-    void aQuietConnectionStaysOpen() throws Exception {
-        Ear asker = new Ear();
+    void idleConnectionWithHeartbeatsStaysOpen() throws Exception {
+        RecordingReceiver asker = new RecordingReceiver();
         TcpPeerLink one = listen(1, 0, asker);
-        TcpPeerLink two = listen(2, 0, new Ear());
+        TcpPeerLink two = listen(2, 0, new RecordingReceiver());
         two.connect(Map.of(1, loopback(1)));
         one.connect(Map.of(2, addresses.get(two)));
-        askWhenConnected(one, 2, frame(8, 1));
+        sendWhenConnected(one, 2, frame(8, 1));
         try (ServerSocket server = new ServerSocket()) {
             // What a silent one does not survive is as long as what this one must.
             server.bind(loopback(0));
             one.connect(Map.of(2, addresses.get(two), 3, loopback(server.getLocalPort())));
             for (int i = 0; i < 2; i++) {
-                try (RawPeer silent = RawPeer.greet(server, 3, MessageVersions.OURS)) {
-                    silent.awaitEnd();
+                try (RawPeer silent = RawPeer.acceptHandshake(server, 3, MessageVersions.SUPPORTED)) {
+                    silent.awaitClose();
                 }
             }
         }
         assertThat(asker.ended).doesNotContain(2);
-        assertThat(one.ask(2, frame(8, 2))).isTrue();
+        assertThat(one.sendRequest(2, frame(8, 2))).isTrue();
     }
 
     @Test
-    void aPeerThatDoesNotReadFillsItsQueueAndNoMore() throws IOException {
-        TcpPeerLink one = listen(1, 0, new Ear());
+    void sendQueueOfASlowPeerIsBounded() throws IOException {
+        TcpPeerLink one = listen(1, 0, new RecordingReceiver());
         try (ServerSocket server = new ServerSocket()) {
             server.setReceiveBufferSize(64 << 10);
             server.bind(loopback(0));
             one.connect(Map.of(2, loopback(server.getLocalPort())));
-            try (RawPeer slow = RawPeer.greet(server, 2, MessageVersions.OURS)) {
-                askWhenConnected(one, 2, frame(8, 0));
+            try (RawPeer slow = RawPeer.acceptHandshake(server, 2, MessageVersions.SUPPORTED)) {
+                sendWhenConnected(one, 2, frame(8, 0));
                 int taken = 0;
-                while (one.ask(2, frame(100_000, taken))) {
+                while (one.sendRequest(2, frame(100_000, taken))) {
                     taken++;
                     assertThat(taken).isLessThan(200);
                 }
-                assertThat(one.ask(2, frame(8, 0))).isFalse();
+                assertThat(one.sendRequest(2, frame(8, 0))).isFalse();
             }
         }
     }
 
     @Test
-    void whatAnOlderNodeReadsIsKnown() throws IOException {
-        TcpPeerLink one = listen(1, 0, new Ear());
+    void messageVersionsOfAnOlderNodeAreKnown() throws IOException {
+        TcpPeerLink one = listen(1, 0, new RecordingReceiver());
         MessageVersions older =
                 new MessageVersions(
                         Map.of((short) 1, new MessageVersions.Range((short) 4, (short) 17)));
         try (ServerSocket server = new ServerSocket()) {
             server.bind(loopback(0));
             one.connect(Map.of(2, loopback(server.getLocalPort())));
-            try (RawPeer old = RawPeer.greet(server, 2, older)) {
-                await().atMost(LONG).until(() -> older.equals(one.readBy(2)));
+            try (RawPeer old = RawPeer.acceptHandshake(server, 2, older)) {
+                await().atMost(LONG).until(() -> older.equals(one.versionsOf(2)));
             }
         }
     }
 
     @Test
     void peersCanBeReplacedWhileItRuns() throws IOException {
-        Ear asker = new Ear();
+        RecordingReceiver asker = new RecordingReceiver();
         TcpPeerLink one = listen(1, 0, asker);
-        Ear first = new Ear();
+        RecordingReceiver first = new RecordingReceiver();
         TcpPeerLink two = listen(2, 0, first);
-        Ear second = new Ear();
+        RecordingReceiver second = new RecordingReceiver();
         TcpPeerLink elsewhere = listen(2, 0, second);
         two.connect(Map.of(1, addresses.get(one)));
         elsewhere.connect(Map.of(1, addresses.get(one)));
         one.connect(Map.of(2, addresses.get(two)));
-        askWhenConnected(one, 2, frame(8, 1));
+        sendWhenConnected(one, 2, frame(8, 1));
         await().atMost(LONG).until(() -> first.frames.size() == 1);
         one.connect(Map.of(2, addresses.get(elsewhere)));
-        askWhenConnected(one, 2, frame(8, 2));
+        sendWhenConnected(one, 2, frame(8, 2));
         await().atMost(LONG).until(() -> second.frames.size() == 1);
-        askWhenConnected(elsewhere, 1, frame(8, 3));
+        sendWhenConnected(elsewhere, 1, frame(8, 3));
         // Whom the other side strikes from its list is not heard any more.
         one.connect(Map.of());
-        await().atMost(LONG).until(() -> !elsewhere.ask(1, frame(8, 4)));
-        assertThat(one.ask(2, frame(8, 5))).isFalse();
+        await().atMost(LONG).until(() -> !elsewhere.sendRequest(1, frame(8, 4)));
+        assertThat(one.sendRequest(2, frame(8, 5))).isFalse();
     }
 
     @Test
-    void aNameIsLookedUpForEachAttemptAndKeepsNobodyElseWaiting() throws Exception {
+    void hostIsResolvedPerAttemptWithoutBlockingOtherPeers() throws Exception {
         AtomicInteger asked = new AtomicInteger();
         CountDownLatch never = new CountDownLatch(1);
-        Names names =
+        HostResolver resolver =
                 host -> {
                     if (host.equals("slow")) {
                         try {
@@ -263,9 +263,9 @@ class TcpPeerLinkTest {
                     }
                     return new InetAddress[] {InetAddress.getLoopbackAddress()};
                 };
-        TcpPeerLink one = listen(1, 0, new Ear(), names);
-        Ear ear = new Ear();
-        TcpPeerLink two = listen(2, 0, ear);
+        TcpPeerLink one = listen(1, 0, new RecordingReceiver(), resolver);
+        RecordingReceiver receiver = new RecordingReceiver();
+        TcpPeerLink two = listen(2, 0, receiver);
         two.connect(Map.of(1, addresses.get(one)));
         one.connect(
                 Map.of(
@@ -273,8 +273,8 @@ class TcpPeerLinkTest {
                         2,
                                 InetSocketAddress.createUnresolved(
                                         "two", addresses.get(two).getPort())));
-        askWhenConnected(one, 2, frame(8, 1));
-        await().atMost(LONG).until(() -> ear.frames.size() == 1);
+        sendWhenConnected(one, 2, frame(8, 1));
+        await().atMost(LONG).until(() -> receiver.frames.size() == 1);
         assertThat(asked).hasValueGreaterThanOrEqualTo(3);
         never.countDown();
     }
@@ -284,104 +284,104 @@ class TcpPeerLinkTest {
                 new Socket(InetAddress.getLoopbackAddress(), addresses.get(two).getPort()));
     }
 
-    private TcpPeerLink two(Ear ear) throws IOException {
-        TcpPeerLink two = listen(2, 0, ear);
+    private TcpPeerLink two(RecordingReceiver receiver) throws IOException {
+        TcpPeerLink two = listen(2, 0, receiver);
         two.connect(Map.of(1, loopback(1)));
         return two;
     }
 
     @Test
-    void whoRefusesIsToldFromWhoIsAway() throws IOException {
-        TcpPeerLink one = listen(1, 0, new Ear());
-        TcpPeerLink two = listen(2, 0, new Ear());
+    void rejectingPeerIsDistinguishedFromUnreachablePeer() throws IOException {
+        TcpPeerLink one = listen(1, 0, new RecordingReceiver());
+        TcpPeerLink two = listen(2, 0, new RecordingReceiver());
         one.connect(Map.of(2, addresses.get(two)));
-        await().atMost(LONG).until(() -> one.isTurnedAwayBy(2));
+        await().atMost(LONG).until(() -> one.isRejectedBy(2));
         two.connect(Map.of(1, addresses.get(one)));
-        await().atMost(LONG).until(() -> one.isConnected(2) && !one.isTurnedAwayBy(2));
+        await().atMost(LONG).until(() -> one.isConnected(2) && !one.isRejectedBy(2));
         two.connect(Map.of());
-        await().atMost(LONG).until(() -> one.isTurnedAwayBy(2));
+        await().atMost(LONG).until(() -> one.isRejectedBy(2));
         two.close();
-        await().atMost(LONG).until(() -> !one.isTurnedAwayBy(2));
+        await().atMost(LONG).until(() -> !one.isRejectedBy(2));
         assertThat(one.isConnected(2)).isFalse();
     }
 
     @Test
-    void strangersAreToldWhyTheyAreRefused() throws IOException {
-        Ear ear = new Ear();
-        TcpPeerLink two = two(ear);
-        Hello good = RawPeer.hello(1, 2);
-        Map<Hello, String> refused =
+    void rejectedClientsReceiveTheReason() throws IOException {
+        RecordingReceiver receiver = new RecordingReceiver();
+        TcpPeerLink two = two(receiver);
+        PeerHello good = RawPeer.hello(1, 2);
+        Map<PeerHello, String> refused =
                 Map.of(
                         RawPeer.hello(3, 2),
                         "node 3 is none of the cluster",
                         RawPeer.hello(1, 3),
                         "it looks for node 3, and this is node 2",
-                        new Hello(Lane.RAFT, 1, 2, "others"),
+                        new PeerHello(PeerLane.RAFT, 1, 2, "others"),
                         "another cluster",
-                        new Hello(7, 9, good.lane(), 1, 2, RawPeer.CLUSTER, good.reads()),
+                        new PeerHello(7, 9, good.lane(), 1, 2, RawPeer.CLUSTER, good.reads()),
                         "versions 7 to 9",
-                        new Hello(1, 1, (byte) 99, 1, 2, RawPeer.CLUSTER, good.reads()),
+                        new PeerHello(1, 1, (byte) 99, 1, 2, RawPeer.CLUSTER, good.reads()),
                         "does not know");
         for (var each : refused.entrySet()) {
             try (RawPeer caller = callTwo(two)) {
                 caller.send(each.getKey().encode());
-                assertThat(Hello.refused(caller.receive())).contains(each.getValue());
-                caller.awaitEnd();
+                assertThat(PeerHello.decodeRejection(caller.receive())).contains(each.getValue());
+                caller.awaitClose();
             }
         }
         for (String other : List.of("GET / HTTP/1.1\r\n\r\n", "\0\0\0\4abcd", "\0\0\0\5MSPL\1")) {
             try (RawPeer caller = callTwo(two)) {
                 caller.write(other.getBytes("US-ASCII"));
-                caller.awaitEnd();
+                caller.awaitClose();
             }
         }
-        assertThat(ear.frames).isEmpty();
+        assertThat(receiver.frames).isEmpty();
     }
 
     @Test
-    void whoSaysNothingIsNotWaitedForLong() throws IOException {
-        try (RawPeer caller = callTwo(two(new Ear()))) {
-            caller.awaitEnd();
+    void handshakeTimesOut() throws IOException {
+        try (RawPeer caller = callTwo(two(new RecordingReceiver()))) {
+            caller.awaitClose();
         }
     }
 
     @Test
-    void aFrameThatIsTooLongEndsTheConnectionBeforeItIsHere() throws IOException {
-        Ear ear = new Ear();
-        TcpPeerLink two = two(ear);
+    void oversizedFrameClosesTheConnectionBeforeItArrives() throws IOException {
+        RecordingReceiver receiver = new RecordingReceiver();
+        TcpPeerLink two = two(receiver);
         for (int length : new int[] {LIMITS.frameBytes() + 1, Integer.MAX_VALUE, -1}) {
             try (RawPeer caller = callTwo(two)) {
                 caller.send(RawPeer.hello(1, 2).encode());
                 caller.receive();
                 caller.write(ByteBuffer.allocate(1_000).putInt(0, length).array());
-                caller.awaitEnd();
+                caller.awaitClose();
             }
         }
         try (RawPeer stranger = callTwo(two)) {
-            stranger.write(ByteBuffer.allocate(100).putInt(0, Hello.MAX_BYTES + 1).array());
-            stranger.awaitEnd();
+            stranger.write(ByteBuffer.allocate(100).putInt(0, PeerHello.MAX_BYTES + 1).array());
+            stranger.awaitClose();
         }
-        assertThat(ear.frames).isEmpty();
+        assertThat(receiver.frames).isEmpty();
     }
 
     @Test
-    void noMoreConnectionsThanAllowedAreKept() throws IOException {
-        Ear ear = new Ear();
+    void inboundConnectionsAreLimited() throws IOException {
+        RecordingReceiver receiver = new RecordingReceiver();
         PeerLimits patient =
                 new PeerLimits(1 << 20, 2 << 20, 1 << 10, 10, 4, LONG, LONG, LONG, LONG, LONG);
-        TcpPeerLink two = listen(2, 0, ear, new TcpPeerLink(threads, Names.SYSTEM, patient));
+        TcpPeerLink two = listen(2, 0, receiver, new TcpPeerLink(threads, HostResolver.SYSTEM, patient));
         two.connect(Map.of(1, loopback(1)));
         List<RawPeer> kept = new ArrayList<>();
-        for (int i = 0; i < patient.connections(); i++) {
+        for (int i = 0; i < patient.maxConnections(); i++) {
             RawPeer caller = callTwo(two);
             kept.add(caller);
             caller.send(RawPeer.hello(1, 2).encode());
             caller.send(Unpooled.wrappedBuffer(new byte[4]));
             int expected = i + 1;
-            await().atMost(LONG).until(() -> ear.frames.size() == expected);
+            await().atMost(LONG).until(() -> receiver.frames.size() == expected);
         }
         try (RawPeer oneTooMany = callTwo(two)) {
-            oneTooMany.awaitEnd();
+            oneTooMany.awaitClose();
         }
         for (RawPeer caller : kept) {
             caller.close();
@@ -389,7 +389,7 @@ class TcpPeerLinkTest {
     }
 
     @Test
-    void onlyLoopbackIsListenedOn() {
+    void linkWithoutTlsListensOnLoopbackOnly() {
         TcpPeerLink link = new TcpPeerLink(threads);
         links.add(link);
         assertThatThrownBy(() -> link.listen(new InetSocketAddress("0.0.0.0", 0)))

@@ -26,8 +26,8 @@ public final class InProcessNodes {
     private final Clock clock;
     private final TreeMap<Integer, Link> links = new TreeMap<>();
     private final PriorityQueue<Event> events = new PriorityQueue<>();
-    private final Set<List<Integer>> cut = new HashSet<>();
-    private final Set<Integer> stopped = new HashSet<>();
+    private final Set<List<Integer>> partitioned = new HashSet<>();
+    private final Set<Integer> pausedNodes = new HashSet<>();
     private final Map<List<Integer>, Long> delays = new HashMap<>();
     private final Map<List<Integer>, Long> lastDue = new HashMap<>();
     private long order;
@@ -51,7 +51,7 @@ public final class InProcessNodes {
         }
     }
 
-    public QuestionLink link(int node) {
+    public RpcTransport link(int node) {
         return Objects.requireNonNull(links.get(node));
     }
 
@@ -66,20 +66,20 @@ public final class InProcessNodes {
     }
 
     /// Nothing goes from one to the other any more.
-    public void cut(int from, int to) {
-        cut.add(List.of(from, to));
+    public void partition(int from, int to) {
+        partitioned.add(List.of(from, to));
     }
 
     public void heal() {
-        cut.clear();
+        partitioned.clear();
     }
 
     /// What is sent to a node that stands still waits for it.
-    public void standStill(int node, boolean still) {
-        if (still) {
-            stopped.add(node);
+    public void setPaused(int node, boolean paused) {
+        if (paused) {
+            pausedNodes.add(node);
         } else {
-            stopped.remove(node);
+            pausedNodes.remove(node);
         }
     }
 
@@ -93,7 +93,7 @@ public final class InProcessNodes {
         List<Event> later = new ArrayList<>();
         while (!events.isEmpty() && events.peek().dueNanos() <= clock.nanoTime()) {
             Event event = events.remove();
-            if (stopped.contains(event.to())) {
+            if (pausedNodes.contains(event.to())) {
                 later.add(event);
             } else {
                 event.arrival().run();
@@ -116,13 +116,13 @@ public final class InProcessNodes {
                         ++order,
                         to,
                         () -> {
-                            if (!cut.contains(way)) {
+                            if (!partitioned.contains(way)) {
                                 arrival.run();
                             }
                         }));
     }
 
-    private final class Link implements QuestionLink {
+    private final class Link implements RpcTransport {
         private final int node;
         private @Nullable Handler handler;
 
@@ -143,29 +143,29 @@ public final class InProcessNodes {
         }
 
         @Override
-        public CompletionStage<ByteBuffer> ask(int to, ByteBuffer request, Duration timeout) {
-            CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
+        public CompletionStage<ByteBuffer> call(int to, ByteBuffer request, Duration timeout) {
+            CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
             send(
                     node,
                     to,
                     request.remaining(),
                     () ->
                             Objects.requireNonNull(Objects.requireNonNull(links.get(to)).handler)
-                                    .asked(node, request)
+                                    .onRequest(node, request)
                                     .whenComplete(
-                                            (said, failure) -> back(to, answer, said, failure)));
+                                            (said, failure) -> back(to, response, said, failure)));
             events.add(
                     new Event(
                             clock.nanoTime() + timeout.toNanos(),
                             ++order,
                             node,
-                            () -> answer.completeExceptionally(new TimeoutException())));
-            return answer;
+                            () -> response.completeExceptionally(new TimeoutException())));
+            return response;
         }
 
         private void back(
                 int from,
-                CompletableFuture<ByteBuffer> answer,
+                CompletableFuture<ByteBuffer> response,
                 @Nullable ByteBuffer said,
                 @Nullable Throwable failure) {
             send(
@@ -174,9 +174,9 @@ public final class InProcessNodes {
                     said == null ? 0 : said.remaining(),
                     () -> {
                         if (said != null) {
-                            answer.complete(said);
+                            response.complete(said);
                         } else {
-                            answer.completeExceptionally(Objects.requireNonNull(failure));
+                            response.completeExceptionally(Objects.requireNonNull(failure));
                         }
                     });
         }

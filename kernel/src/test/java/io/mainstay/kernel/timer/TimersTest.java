@@ -20,9 +20,9 @@ import java.util.random.RandomGenerator;
 /// Against a sorted set, with blocks outside of the heap and snapshots in between.
 class TimersTest {
 
-    private static final Timers.Shape SMALL = new Timers.Shape(8, 5);
+    private static final Timers.Sizing SMALL = new Timers.Sizing(8, 5);
 
-    private final Map<Long, long[]> kept = new HashMap<>();
+    private final Map<Long, long[]> storedBlocks = new HashMap<>();
 
     private final BlockStore blocks =
             new BlockStore() {
@@ -30,33 +30,33 @@ class TimersTest {
 
                 @Override
                 public long put(long[] block) {
-                    kept.put(++last, block.clone());
+                    storedBlocks.put(++last, block.clone());
                     return last;
                 }
 
                 @Override
                 public long[] get(long handle) {
-                    return kept.get(handle).clone();
+                    return storedBlocks.get(handle).clone();
                 }
 
                 @Override
                 public void free(long handle) {
-                    assertThat(kept.remove(handle)).isNotNull();
+                    assertThat(storedBlocks.remove(handle)).isNotNull();
                 }
 
                 @Override
                 public void sync() {}
 
                 @Override
-                public void snapshotDurable() {}
+                public void onSnapshotDurable() {}
 
                 @Override
-                public void restored(Iterable<Long> handles) {}
+                public void onRestored(Iterable<Long> handles) {}
             };
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void areWhatASortedSetIs(long seed) {
+    void behaveLikeASortedSet(long seed) {
         RandomGenerator random = new SplittableRandom(seed);
         Timers timers = new Timers(blocks, SMALL);
         TreeSet<Timer> model = new TreeSet<>();
@@ -64,33 +64,33 @@ class TimersTest {
         for (int key = 1; key <= 5_000; key++) {
             now += random.nextInt(40);
             Timer set = new Timer(now + random.nextInt(10_000), key, random.nextLong());
-            timers.set(set);
+            timers.add(set);
             model.add(set);
             if (random.nextInt(3) == 0) {
                 Timer cancelled = model.higher(new Timer(now + random.nextInt(10_000), 0, 0));
                 if (cancelled != null) {
                     model.remove(cancelled);
-                    assertThat(timers.take(cancelled.dueMs(), cancelled.key()))
+                    assertThat(timers.remove(cancelled.dueMs(), cancelled.key()))
                             .isEqualTo(cancelled);
-                    assertThat(timers.take(cancelled.dueMs(), cancelled.key())).isNull();
+                    assertThat(timers.remove(cancelled.dueMs(), cancelled.key())).isNull();
                 }
             }
             for (Timer due : timers.due(now, 10)) {
                 assertThat(due).isEqualTo(model.pollFirst());
-                timers.take(due.dueMs(), due.key());
+                timers.remove(due.dueMs(), due.key());
             }
             assertThat(timers.nextDueMs())
                     .isEqualTo(model.isEmpty() ? Long.MAX_VALUE : model.first().dueMs());
             if (random.nextInt(500) == 0) {
-                timers = Timers.read(written(timers), blocks, SMALL);
+                timers = Timers.read(serialize(timers), blocks, SMALL);
             }
         }
         assertThat(timers.due(Long.MAX_VALUE, Integer.MAX_VALUE)).containsExactlyElementsOf(model);
         timers.drop();
-        assertThat(kept).isEmpty();
+        assertThat(storedBlocks).isEmpty();
     }
 
-    private static ByteBuffer written(Timers timers) {
+    private static ByteBuffer serialize(Timers timers) {
         List<Long> numbers = new ArrayList<>();
         timers.write(numbers::add, true);
         ByteBuffer bytes = ByteBuffer.allocate(numbers.size() * Long.BYTES);
@@ -99,11 +99,11 @@ class TimersTest {
     }
 
     @Test
-    void manyTakeFewRuns() {
+    void manyTimersNeedFewRuns() {
         Timers timers = new Timers(blocks);
         RandomGenerator random = new SplittableRandom(1);
         for (int key = 0; key < 200_000; key++) {
-            timers.set(new Timer(random.nextInt(1 << 30), key, 0));
+            timers.add(new Timer(random.nextInt(1 << 30), key, 0));
         }
         int runs = timers.levels.stream().mapToInt(level -> level.runs.size()).sum();
         assertThat(runs).isLessThan(3 * timers.levels.size());

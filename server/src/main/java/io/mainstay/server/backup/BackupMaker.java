@@ -4,7 +4,7 @@ import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameWriter;
 import io.mainstay.head.base.NodeBackup;
-import io.mainstay.kernel.group.BrokenState;
+import io.mainstay.kernel.group.SnapshotLoadPolicy;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
@@ -81,20 +81,20 @@ public final class BackupMaker implements NodeBackup {
 
     /// Writes one and returns when it is whole.
     void write(OutputStream to) throws IOException {
-        BrokenState.requireLoaded(groups);
-        if (!groups.isAlone()) {
+        SnapshotLoadPolicy.requireLoaded(groups);
+        if (!groups.isStandalone()) {
             if (groups.hosted(GroupKind.QUEUES).isEmpty()) {
                 throw new IOException(
                         "this node has no copy of the cluster's queues: make the backup at one that has, 'mainstay cluster status --groups' names it");
             }
             try {
-                groups.awaitCurrent(CURRENT);
+                groups.awaitCaughtUp(CURRENT);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted", e);
             }
         }
-        try (Closeable kept = groups.keepFiles()) {
+        try (Closeable kept = groups.pinFiles()) {
             BackupFrameWriter frames = new BackupFrameWriter(to);
             frames.write(BackupFrame.Type.HEAD, head().encode());
             try {
@@ -136,10 +136,10 @@ public final class BackupMaker implements NodeBackup {
                 groups.clusterId(),
                 now.segmentBytes(),
                 (long) now.segments() * now.segmentBytes(),
-                groups.isAlone());
+                groups.isStandalone());
     }
 
-    private final class Records implements Journal.Replay {
+    private final class Records implements Journal.ReplayHandler {
 
         private final BackupFrameWriter frames;
 
@@ -148,7 +148,7 @@ public final class BackupMaker implements NodeBackup {
         }
 
         @Override
-        public void record(
+        public void onRecord(
                 RecordType type,
                 int group,
                 long baseOffset,
@@ -157,7 +157,7 @@ public final class BackupMaker implements NodeBackup {
                 long recordEnd,
                 ByteBuffer payload) {
             try {
-                if (journal.full()) {
+                if (journal.isFull()) {
                     throw new IOException(
                             "the disk of the node became full while the backup was made, which keeps old files of the journal: free space (disk.watermark-bytes), and make it again");
                 }

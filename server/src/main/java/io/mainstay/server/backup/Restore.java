@@ -4,7 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameReader;
-import io.mainstay.kernel.group.FoundingAnew;
+import io.mainstay.kernel.group.ForceNewCluster;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.journal.Journal.JournalFailedException;
@@ -187,7 +187,7 @@ public final class Restore {
             its.sync();
         }
         if (head.singleVoter()) {
-            RaftGroups.foundAnew(platform);
+            RaftGroups.assignNewClusterId(platform);
         } else {
             foundAnew();
         }
@@ -200,7 +200,7 @@ public final class Restore {
     private void foundAnew() throws IOException {
         try (SegmentedJournal whole =
                 SegmentedJournal.open(new JournalConfig(head.segmentBytes(), 0), platform)) {
-            FoundingAnew.run(platform, whole, RaftGroupsConfig.DEFAULT.queueGroups());
+            ForceNewCluster.run(platform, whole, RaftGroupsConfig.DEFAULT.dataGroups());
         }
     }
 

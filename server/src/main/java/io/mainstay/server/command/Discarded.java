@@ -44,7 +44,7 @@ final class Discarded {
         boolean joins = !config.values().text("cluster.join").isEmpty();
         boolean useless =
                 ClusterDirectory.wasRemoved(platform.disk())
-                        || joins && ClusterDirectory.isItsOwn(platform);
+                        || joins && ClusterDirectory.hasOwnCluster(platform);
         if (!useless) {
             return;
         }
@@ -66,7 +66,7 @@ final class Discarded {
             for (Path entry : entries(directory)) {
                 Files.move(entry, aside.resolve(entry.getFileName()));
             }
-            ClusterDirectory.forgetRemoval(platform.disk());
+            ClusterDirectory.clearRemoved(platform.disk());
             LOG.warn(
                     "what was in the data directory is in {} from here on: delete it when nobody needs it",
                     aside);

@@ -5,7 +5,7 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.Json;
 import io.mainstay.cli.Table;
-import io.mainstay.kernel.journal.Journal.DamagedJournalException;
+import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.kernel.journal.JournalVerifier;
 import io.mainstay.kernel.journal.VerifyReport;
 import io.mainstay.platform.real.FileDisk;
@@ -46,7 +46,7 @@ public final class JournalCommand {
     private boolean help;
 
     /// What to do about a journal that is damaged, for every command that opens one.
-    static CliException damaged(DamagedJournalException damaged, NodeConfig config) {
+    static CliException damaged(CorruptJournalException damaged, NodeConfig config) {
         return new CliException(
                 ExitCode.FAILED,
                 damaged.getMessage()
@@ -102,7 +102,7 @@ public final class JournalCommand {
                     }
                     out.flush();
                 }
-                return report.intact() ? ExitCode.OK : ExitCode.FAILED;
+                return report.isIntact() ? ExitCode.OK : ExitCode.FAILED;
             } catch (IOException e) {
                 throw new CliException(
                         ExitCode.FAILED, "the journal cannot be read: " + e.getMessage(), e);
@@ -113,7 +113,7 @@ public final class JournalCommand {
 
         private static Map<String, Object> object(VerifyReport report) {
             Map<String, Object> object = new LinkedHashMap<>();
-            object.put("intact", report.intact());
+            object.put("intact", report.isIntact());
             object.put("segments", report.segments());
             object.put("segmentBytes", report.segmentBytes());
             object.put("firstPosition", report.firstPosition());
@@ -122,12 +122,12 @@ public final class JournalCommand {
             object.put("cleanStop", report.cleanStop());
             object.put("records", report.records());
             object.put("tailBytes", report.tailBytes());
-            object.put("damages", report.damages().stream().map(OfDirectory::object).toList());
+            object.put("damages", report.corruptions().stream().map(OfDirectory::object).toList());
             object.put("groups", report.groups().stream().map(OfDirectory::object).toList());
             return object;
         }
 
-        private static Map<String, Object> object(VerifyReport.Damage damage) {
+        private static Map<String, Object> object(VerifyReport.Corruption damage) {
             Map<String, Object> object = new LinkedHashMap<>();
             object.put("file", damage.file());
             object.put("position", damage.position());
@@ -157,7 +157,7 @@ public final class JournalCommand {
     static final class Verify extends OfDirectory {
         @Override
         void print(VerifyReport report, PrintWriter out) {
-            if (report.intact()) {
+            if (report.isIntact()) {
                 out.println(
                         "The journal is intact: %d records in %d files, %d bytes behind the last mark."
                                 .formatted(
@@ -166,7 +166,7 @@ public final class JournalCommand {
             }
             out.println("The journal is damaged; what was durable there cannot be read:");
             Table table = new Table("position", "file", "from", "to", "reason");
-            for (VerifyReport.Damage damage : report.damages()) {
+            for (VerifyReport.Corruption damage : report.corruptions()) {
                 table.row(
                         damage.position(),
                         damage.file(),

@@ -3,7 +3,7 @@ package io.mainstay.server.command;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.kernel.cluster.ClusterDirectory;
-import io.mainstay.kernel.peer.NodeNames;
+import io.mainstay.kernel.peer.NodeDisplayNames;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.node.Logs;
 import io.mainstay.server.node.Recovery;
@@ -72,7 +72,7 @@ public final class RecoverCommand implements Callable<Integer> {
                             ExitCode.CONFLICT,
                             "nothing was changed: %s answers at %s, so it is not gone. Start this node, and they may find each other; or stop that one first"
                                     .formatted(
-                                            NodeNames.display(survivor.names(), other.getKey()),
+                                            NodeDisplayNames.display(survivor.names(), other.getKey()),
                                             other.getValue()));
                 }
             }

@@ -5,7 +5,7 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.Table;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.kernel.journal.Journal.DamagedJournalException;
+import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.node.Logs;
 
@@ -93,7 +93,7 @@ public final class StartCommand implements Callable<Integer> {
             return ExitCode.OK;
         } catch (PortUnavailableException taken) {
             throw new CliException(ExitCode.CONFLICT, sentence(taken), taken);
-        } catch (DamagedJournalException damaged) {
+        } catch (CorruptJournalException damaged) {
             throw JournalCommand.damaged(damaged, config);
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, sentence(e), e);

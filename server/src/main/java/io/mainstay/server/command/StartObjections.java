@@ -108,7 +108,7 @@ final class StartObjections {
         }
         FileDisk disk = new FileDisk(directory);
         try {
-            RaftGroups.queueGroups(disk, config.dataGroups());
+            RaftGroups.dataGroups(disk, config.dataGroups());
         } catch (IOException other) {
             sentences.add("data.dir: " + other.getMessage());
         }
@@ -124,7 +124,7 @@ final class StartObjections {
         } catch (IOException other) {
             sentences.add("data.dir: " + other.getMessage());
         }
-        if (!journal.intact()) {
+        if (!journal.isIntact()) {
             sentences.add(
                     "data.dir: the journal is damaged; 'mainstay journal verify --data %s' says where"
                             .formatted(directory));

@@ -205,7 +205,7 @@ public final class Settings {
         to.add(
                 Setting.number(
                         "journal.commit-delay-us",
-                        Long.toString(RaftGroups.USUAL_COMMIT_DELAY.toNanos() / 1_000),
+                        Long.toString(RaftGroups.DEFAULT_COMMIT_DELAY.toNanos() / 1_000),
                         "µs",
                         0,
                         10_000,

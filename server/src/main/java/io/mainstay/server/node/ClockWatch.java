@@ -1,6 +1,6 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Cluster;
+import io.mainstay.kernel.cluster.ClusterManager;
 
 import java.time.Duration;
 
@@ -9,11 +9,11 @@ final class ClockWatch {
 
     static final Duration LOOK = Duration.ofSeconds(30);
 
-    private final Cluster cluster;
+    private final ClusterManager cluster;
     private final Pictures pictures;
     private volatile String differ = "";
 
-    ClockWatch(Cluster cluster, Pictures pictures) {
+    ClockWatch(ClusterManager cluster, Pictures pictures) {
         this.cluster = cluster;
         this.pictures = pictures;
     }

@@ -2,11 +2,11 @@ package io.mainstay.server.node;
 
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.head.base.ClusterStatus;
-import io.mainstay.kernel.cluster.Address;
-import io.mainstay.kernel.cluster.Cluster;
-import io.mainstay.kernel.cluster.Founding;
+import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.MetaBootstrap;
 import io.mainstay.kernel.cluster.Impairment;
-import io.mainstay.kernel.cluster.Member;
+import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.VoterPlan;
@@ -28,10 +28,10 @@ import java.util.function.IntFunction;
 /// What heads may tell of the cluster: each call asks all nodes.
 final class ClusterFigures implements ClusterStatus {
 
-    private final Cluster cluster;
+    private final ClusterManager cluster;
     private final RaftGroups groups;
     private final PlacementMachine placement;
-    private final Address address;
+    private final AdvertisedPeerAddress address;
     private final boolean loopback;
     private final Pictures pictures;
     private final IntFunction<List<String>> alone;
@@ -42,11 +42,11 @@ final class ClusterFigures implements ClusterStatus {
     /// @param loopback whether clients of other machines do not reach this node
     /// @param alone queues that are on a node only, by names
     ClusterFigures(
-            Cluster cluster,
+            ClusterManager cluster,
             RaftGroups groups,
             PlacementMachine placement,
             Pictures pictures,
-            Address address,
+            AdvertisedPeerAddress address,
             boolean loopback,
             IntFunction<List<String>> alone) {
         this.placement = placement;
@@ -89,10 +89,10 @@ final class ClusterFigures implements ClusterStatus {
                             }
                             fields.put("mayStop", now.mayStop(node));
                             fields.put("stopSentence", now.stopSentence(node));
-                            Member member = cluster.members().byNode().get(node);
+                            ClusterMember member = cluster.members().byNode().get(node);
                             if (member != null) {
                                 fields.put("address", member.address());
-                                fields.put("clients", member.heads());
+                                fields.put("clients", member.listeners());
                                 fields.put("drained", member.isDrained());
                                 fields.put("leaving", member.isLeaving());
                                 fields.put("zone", member.zone());
@@ -187,7 +187,7 @@ final class ClusterFigures implements ClusterStatus {
     public CompletionStage<Map<String, Object>> invite(String wanted) {
         String own;
         try {
-            own = wanted.isBlank() ? "" : address.full(wanted.strip());
+            own = wanted.isBlank() ? "" : address.withDefaultPort(wanted.strip());
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -219,7 +219,7 @@ final class ClusterFigures implements ClusterStatus {
         if (dryRun || upgrade.to() == now.level()) {
             return CompletableFuture.completedFuture(upgrade.fields());
         }
-        return Founding.raise(groups.meta(), upgrade.to(), VersionCommand.version())
+        return MetaBootstrap.raiseFormatLevel(groups.meta(), upgrade.to(), VersionCommand.version())
                 .thenApply(
                         outcome -> {
                             if (placement.placement().level() < upgrade.to()) {
@@ -231,7 +231,7 @@ final class ClusterFigures implements ClusterStatus {
 
     @Override
     public CompletionStage<Map<String, Object>> replaceAuthority() {
-        return cluster.replaceAuthority().thenApply(done -> Map.of());
+        return cluster.rotateCa().thenApply(done -> Map.of());
     }
 
     @Override
@@ -241,7 +241,7 @@ final class ClusterFigures implements ClusterStatus {
                         now -> {
                             int number = number(now.names(), node);
                             Removal plan =
-                                    Removal.of(now, number, alone.apply(number), VoterPlan::voters);
+                                    Removal.of(now, number, alone.apply(number), VoterPlan::voterCount);
                             return Map.of(
                                     "node",
                                     number,
@@ -263,7 +263,7 @@ final class ClusterFigures implements ClusterStatus {
                         now -> {
                             int number = number(now.names(), node);
                             Removal plan =
-                                    Removal.of(now, number, alone.apply(number), VoterPlan::voters);
+                                    Removal.of(now, number, alone.apply(number), VoterPlan::voterCount);
                             if (number == groups.nodeId() && now.names().size() > 1) {
                                 throw new IllegalStateException(
                                         "A node does not take itself out: ask another one (--server).");

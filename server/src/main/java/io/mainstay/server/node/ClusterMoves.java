@@ -1,7 +1,7 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Cluster;
-import io.mainstay.kernel.cluster.Member;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMember;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -19,18 +19,18 @@ import java.util.function.IntFunction;
 /// What moves between the nodes of the cluster because people ask for it. See [io.mainstay.head.base.ClusterStatus] for the answers.
 final class ClusterMoves {
 
-    private final Cluster cluster;
+    private final ClusterManager cluster;
     private final Pictures pictures;
     private final IntFunction<List<String>> alone;
 
     /// @param alone queues that are on a node only, by names
-    ClusterMoves(Cluster cluster, Pictures pictures, IntFunction<List<String>> alone) {
+    ClusterMoves(ClusterManager cluster, Pictures pictures, IntFunction<List<String>> alone) {
         this.cluster = cluster;
         this.pictures = pictures;
         this.alone = alone;
     }
 
-    private Collection<Member> members() {
+    private Collection<ClusterMember> members() {
         return cluster.members().byNode().values();
     }
 
@@ -111,7 +111,7 @@ final class ClusterMoves {
             throw new IllegalStateException(now.verdict());
         }
         Set<Integer> able = new HashSet<>(now.reports().keySet());
-        members().stream().filter(Member::isDrained).map(Member::node).forEach(able::remove);
+        members().stream().filter(ClusterMember::isDrained).map(ClusterMember::node).forEach(able::remove);
         Shares shares = Shares.of(earlier, now, able::contains);
         Map<String, Object> fields = fields(now, shares);
         return dryRun || shares.moves().isEmpty()
@@ -125,13 +125,13 @@ final class ClusterMoves {
         leaders.forEach(
                 (group, node) -> byNode.computeIfAbsent(node, first -> new HashSet<>()).add(group));
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (Member member : members()) {
+        for (ClusterMember member : members()) {
             Set<Integer> its = byNode.getOrDefault(member.node(), Set.of());
-            if (!its.equals(member.leads())) {
+            if (!its.equals(member.preferredLeaderGroups())) {
                 done =
                         done.thenCompose(
                                 before ->
-                                        cluster.lead(member.node(), its).thenApply(after -> null));
+                                        cluster.setPreferredLeader(member.node(), its).thenApply(after -> null));
             }
         }
         return done;

@@ -1,7 +1,7 @@
 package io.mainstay.server.node;
 
 import io.mainstay.kernel.cluster.Impairment;
-import io.mainstay.kernel.peer.NodeNames;
+import io.mainstay.kernel.peer.NodeDisplayNames;
 
 import java.util.Collection;
 import java.util.HashSet;
@@ -194,12 +194,12 @@ record ClusterPicture(
     }
 
     String name(int node) {
-        return NodeNames.display(names, node);
+        return NodeDisplayNames.display(names, node);
     }
 
     /// Returns the node's name if it is unique and a shell takes it as it is, else its number.
     static String inACommand(Map<Integer, String> names, int node) {
-        String name = NodeNames.display(names, node);
+        String name = NodeDisplayNames.display(names, node);
         return name.matches("\\w[\\w.-]*") ? name : Integer.toString(node);
     }
 

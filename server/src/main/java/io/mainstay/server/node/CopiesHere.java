@@ -1,7 +1,7 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Cluster;
-import io.mainstay.kernel.cluster.Member;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.kernel.group.GroupKind;
@@ -29,7 +29,7 @@ final class CopiesHere {
     /// For each node ahead in line that does not respond: it may be restarting to get the replicas.
     private static final int LOOKS_FOR_EACH_SILENT = 24;
 
-    private final Cluster cluster;
+    private final ClusterManager cluster;
     private final RaftGroups groups;
     private final PlacementMachine placement;
     private final boolean takesCopies;
@@ -39,7 +39,7 @@ final class CopiesHere {
     /// @param takesCopies whether this node may have copies of queues
     /// @param startsAnew completes with a sentence when this node is to start again
     CopiesHere(
-            Cluster cluster,
+            ClusterManager cluster,
             RaftGroups groups,
             PlacementMachine placement,
             boolean takesCopies,
@@ -53,7 +53,7 @@ final class CopiesHere {
 
     /// Whether something may be to be done: only then it is worth to ask the other nodes.
     boolean mayChange() {
-        Collection<Member> members = cluster.members().byNode().values();
+        Collection<ClusterMember> members = cluster.members().byNode().values();
         boolean has = !groups.hosted(GroupKind.QUEUES).isEmpty();
         return !startsAnew.isDone()
                 && members.size() > 1
@@ -61,13 +61,13 @@ final class CopiesHere {
                 && (has ? isUnwanted(members, groups.nodeId()) : takesCopies);
     }
 
-    private static boolean isUnwanted(Collection<Member> members, int node) {
-        return wish(members, node) == Member.Copies.ELSEWHERE;
+    private static boolean isUnwanted(Collection<ClusterMember> members, int node) {
+        return wish(members, node) == ClusterMember.ReplicaPreference.ELSEWHERE;
     }
 
     /// Does it, if [#mayChange].
     void look(ClusterPicture now) {
-        Collection<Member> members = cluster.members().byNode().values();
+        Collection<ClusterMember> members = cluster.members().byNode().values();
         int self = groups.nodeId();
         if (!now.mayStop(self)) {
             return;
@@ -83,13 +83,13 @@ final class CopiesHere {
         if (wait < 0 || missing <= wait) {
             return;
         }
-        if (wish(members, self) == Member.Copies.WANTED) {
+        if (wish(members, self) == ClusterMember.ReplicaPreference.WANTED) {
             take();
             return;
         }
         // Recorded first, so that the next nodes in line do not step in while this one restarts.
         // An earlier wish to have them elsewhere counts no more: there is nobody else.
-        cluster.copies(self, Member.Copies.WANTED)
+        cluster.setReplicaPreference(self, ClusterMember.ReplicaPreference.WANTED)
                 .whenComplete(
                         (done, failure) -> {
                             if (failure != null) {
@@ -100,23 +100,23 @@ final class CopiesHere {
                         });
     }
 
-    private static Member.Copies wish(Collection<Member> members, int node) {
+    private static ClusterMember.ReplicaPreference wish(Collection<ClusterMember> members, int node) {
         return members.stream()
                 .filter(member -> member.node() == node)
-                .map(Member::copies)
+                .map(ClusterMember::replicaPreference)
                 .findFirst()
-                .orElse(Member.Copies.AS_USUAL);
+                .orElse(ClusterMember.ReplicaPreference.AS_USUAL);
     }
 
     /// At how many looks in a row copies must be missing before this node takes them; -1: that is up to others, or none are missing.
-    static int looksBefore(ClusterPicture now, Collection<Member> members, int self) {
+    static int looksBefore(ClusterPicture now, Collection<ClusterMember> members, int self) {
         MovingCopies moving = MovingCopies.of(now, members);
         if (moving != null && !moving.isOver() && moving.to() != 0 && moving.to() != self) {
             // Nothing is missing: who gives its copies keeps them until that node has everything,
             // however long it is away.
             return -1;
         }
-        List<Integer> may = VoterPlan.mayHaveQueues(members);
+        List<Integer> may = VoterPlan.dataNodeCandidates(members);
         long having = may.stream().filter(now::hasQueues).count();
         if (having >= VoterPlan.REPLICAS
                 || now.groups().values().stream().noneMatch(GroupFacts::isOfQueues)) {
@@ -134,7 +134,7 @@ final class CopiesHere {
         if (turn < 0) {
             return -1;
         }
-        if (wish(members, self) == Member.Copies.WANTED) {
+        if (wish(members, self) == ClusterMember.ReplicaPreference.WANTED) {
             return 0;
         }
         return LOOKS_BEFORE
@@ -153,7 +153,7 @@ final class CopiesHere {
 
     private void take() {
         try {
-            groups.takeQueues(placement.placement().queues().groups());
+            groups.addDataReplicas(placement.placement().queues().groups());
             startsAnew.complete(
                     "too few nodes have copies of queues, topics and transactions: this one starts anew, and gets them");
         } catch (IOException e) {
@@ -163,7 +163,7 @@ final class CopiesHere {
 
     private void give() {
         try {
-            if (groups.giveQueues()) {
+            if (groups.removeDataReplicas()) {
                 startsAnew.complete(
                         "other nodes have all copies of queues, topics and transactions: this one starts anew, without them");
             }

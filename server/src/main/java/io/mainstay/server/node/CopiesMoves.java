@@ -1,7 +1,7 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Cluster;
-import io.mainstay.kernel.cluster.Member;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMember;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,15 +13,15 @@ import java.util.concurrent.CompletionStage;
 /// Copies of queues that go from one node to another because people ask for it. See [io.mainstay.head.base.ClusterStatus] for the answers.
 final class CopiesMoves {
 
-    private final Cluster cluster;
+    private final ClusterManager cluster;
     private final Pictures pictures;
 
-    CopiesMoves(Cluster cluster, Pictures pictures) {
+    CopiesMoves(ClusterManager cluster, Pictures pictures) {
         this.cluster = cluster;
         this.pictures = pictures;
     }
 
-    private Collection<Member> members() {
+    private Collection<ClusterMember> members() {
         return cluster.members().byNode().values();
     }
 
@@ -87,10 +87,10 @@ final class CopiesMoves {
                             }
                             CopiesPlan.Move move = plan.moves().getFirst();
                             // In this order: if the second fails another node takes them.
-                            return cluster.copies(move.from(), Member.Copies.ELSEWHERE)
+                            return cluster.setReplicaPreference(move.from(), ClusterMember.ReplicaPreference.ELSEWHERE)
                                     .thenCompose(
                                             giving ->
-                                                    cluster.copies(move.to(), Member.Copies.WANTED))
+                                                    cluster.setReplicaPreference(move.to(), ClusterMember.ReplicaPreference.WANTED))
                                     .thenApply(taking -> fields(now, plan));
                         });
     }
@@ -112,15 +112,15 @@ final class CopiesMoves {
                                         "It is too late: the other nodes have everything. Copies"
                                                 + " can move back when this is over.");
                             }
-                            CompletionStage<Member> stays =
-                                    cluster.copies(number, Member.Copies.AS_USUAL);
+                            CompletionStage<ClusterMember> stays =
+                                    cluster.setReplicaPreference(number, ClusterMember.ReplicaPreference.AS_USUAL);
                             return (moving.to() == 0
                                             ? stays
                                             : stays.thenCompose(
                                                     done ->
-                                                            cluster.copies(
+                                                            cluster.setReplicaPreference(
                                                                     moving.to(),
-                                                                    Member.Copies.ELSEWHERE)))
+                                                                    ClusterMember.ReplicaPreference.ELSEWHERE)))
                                     .thenApply(after -> Map.of("node", number));
                         });
     }

@@ -1,6 +1,6 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Member;
+import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.VoterPlan;
 
 import org.jspecify.annotations.Nullable;
@@ -46,14 +46,14 @@ record CopiesPlan(String objection, List<Move> moves) {
     private static final double GROWTH = 1.2;
 
     /// By free disk and load. A node gives and takes once at most.
-    static CopiesPlan best(ClusterPicture now, Collection<Member> members) {
+    static CopiesPlan best(ClusterPicture now, Collection<ClusterMember> members) {
         String objection = objection(now, members);
         if (!objection.isEmpty()) {
             return refused(objection);
         }
         Set<Integer> having = new TreeSet<>();
         Set<Integer> others = new TreeSet<>();
-        for (int node : VoterPlan.staying(members)) {
+        for (int node : VoterPlan.remainingNodes(members)) {
             (now.hasQueues(node) ? having : others).add(node);
         }
         List<Move> moves = new ArrayList<>();
@@ -71,7 +71,7 @@ record CopiesPlan(String objection, List<Move> moves) {
 
     private static @Nullable Move best(
             ClusterPicture now,
-            Collection<Member> members,
+            Collection<ClusterMember> members,
             Set<Integer> having,
             Set<Integer> givers,
             Set<Integer> others) {
@@ -133,24 +133,24 @@ record CopiesPlan(String objection, List<Move> moves) {
     }
 
     /// How many zones more have copies after a move.
-    private static int zones(Collection<Member> members, Set<Integer> having, int from, int to) {
+    private static int zones(Collection<ClusterMember> members, Set<Integer> having, int from, int to) {
         Set<Integer> then = new HashSet<>(having);
         then.remove(from);
         then.add(to);
         return zones(members, then) - zones(members, having);
     }
 
-    private static int zones(Collection<Member> members, Set<Integer> having) {
+    private static int zones(Collection<ClusterMember> members, Set<Integer> having) {
         return (int)
                 members.stream()
                         .filter(member -> having.contains(member.node()))
-                        .map(Member::zone)
+                        .map(ClusterMember::zone)
                         .distinct()
                         .count();
     }
 
     /// What people ask for by name, if it can be.
-    static CopiesPlan of(ClusterPicture now, Collection<Member> members, int from, int to) {
+    static CopiesPlan of(ClusterPicture now, Collection<ClusterMember> members, int from, int to) {
         String objection = objection(now, members);
         if (!objection.isEmpty()) {
             return refused(objection);
@@ -186,8 +186,8 @@ record CopiesPlan(String objection, List<Move> moves) {
     }
 
     /// Copies move while all of them are whole, and one node's at a time.
-    private static String objection(ClusterPicture now, Collection<Member> members) {
-        for (Member member : members) {
+    private static String objection(ClusterPicture now, Collection<ClusterMember> members) {
+        for (ClusterMember member : members) {
             if (member.isLeaving()) {
                 return "%s is being replaced: one at a time.".formatted(now.name(member.node()));
             }

@@ -3,11 +3,11 @@ package io.mainstay.server.node;
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.Check;
 import io.mainstay.common.NodeServices;
-import io.mainstay.kernel.cluster.Address;
-import io.mainstay.kernel.cluster.Cluster;
-import io.mainstay.kernel.cluster.FirstNodes;
-import io.mainstay.kernel.cluster.Founding;
-import io.mainstay.kernel.cluster.JoinTo;
+import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.SeedNodes;
+import io.mainstay.kernel.cluster.MetaBootstrap;
+import io.mainstay.kernel.cluster.JoinTarget;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.domain.Domain;
@@ -16,8 +16,8 @@ import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.MovedState;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.StateMigration;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
@@ -26,8 +26,8 @@ import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
-import io.mainstay.kernel.question.PeerQuestionLink;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpcTransport;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectory;
@@ -63,7 +63,7 @@ record Core(
         RaftGroups groups,
         NodeServices services,
         List<Domain> domains,
-        Cluster cluster,
+        ClusterManager cluster,
         Parts parts)
         implements AutoCloseable {
 
@@ -138,33 +138,33 @@ record Core(
                                 config.journal().segmentBytes(), config.journal().watermarkBytes()),
                         platform);
         parts.add(journal);
-        Cluster cluster =
-                Cluster.open(
+        ClusterManager cluster =
+                ClusterManager.open(
                         platform,
                         config.nodeId(),
                         VersionCommand.version(),
                         config.values().isOn("peer.enabled"));
         parts.add(cluster);
-        cluster.zone(config.values().text("cluster.zone"));
-        cluster.link().limitCopies(config.values().number("cluster.copy-bytes-per-second"));
+        cluster.setZone(config.values().text("cluster.zone"));
+        cluster.link().limitReplicaTransfers(config.values().number("cluster.copy-bytes-per-second"));
         services.register(PeerCalls.class, cluster.calls());
         watch.step("looks for its cluster");
         RaftGroupsConfig kept =
                 cluster.join(
                         joinTo(config),
-                        FirstNodes.of(
+                        SeedNodes.of(
                                 config.values().list("cluster.nodes"),
                                 config.values().text("cluster.secret"),
                                 address(config),
                                 USUAL_PORT),
                         address(config),
                         groupsConfig(
-                                RaftGroups.queueGroups(platform.disk(), config.dataGroups()),
+                                RaftGroups.dataGroups(platform.disk(), config.dataGroups()),
                                 journal.stats().segmentBytes()),
                         config.values().isOn("cluster.replicas"));
         watch.step("reads the snapshots of its raft groups");
         PlacementMachine placement =
-                new PlacementMachine(Placement.initial(kept.queueGroups(), kept.serviceGroups()));
+                new PlacementMachine(Placement.initial(kept.dataGroups(), kept.serviceGroups()));
         AtomicReference<RaftGroups> opened = new AtomicReference<>();
         DomainContext context =
                 new DomainContext(config.values(), platform, services, placement, opened::get);
@@ -182,8 +182,8 @@ record Core(
                         cluster.link());
         opened.set(groups);
         parts.add(groups);
-        cluster.begin(groups);
-        groups.delayCommits(
+        cluster.connect(groups);
+        groups.setCommitDelay(
                 Duration.of(config.values().number("journal.commit-delay-us"), ChronoUnit.MICROS));
         groups.start();
         Core core =
@@ -201,11 +201,11 @@ record Core(
         Readiness readiness = new Readiness(groups, cluster);
         watch.step(readiness::waitsFor);
         if (!readiness.await(READY)) {
-            String newer = groups.waitsForRelease();
+            String newer = groups.newerFormatError();
             if (newer != null) {
                 throw new NodeStartException(
                         "the data directory was used by a later release of Mainstay%s: start that one (%s)"
-                                .formatted(placement.placement().releaseAbove(), newer));
+                                .formatted(placement.placement().requiredReleaseSuffix(), newer));
             }
             throw new NodeStartException(
                     "the raft groups were not ready, and got no further for "
@@ -220,20 +220,20 @@ record Core(
         if (config.values().isOn("cluster.replicas")
                 && groups.hosted(GroupKind.QUEUES).isEmpty()
                 && Replacements.mayCopy(placement.placement())
-                && cluster.isAmongFirst(COPIES)) {
+                && cluster.isAmongFirstDataNodes(COPIES)) {
             LOG.info("this node gets copies of what queues hold");
-            groups.takeQueues(placement.placement().queues().groups());
+            groups.addDataReplicas(placement.placement().queues().groups());
             return false;
         }
-        groups.writeUpTo(() -> placement.placement().level());
-        services.register(Cluster.class, cluster);
+        groups.limitFormatLevel(() -> placement.placement().level());
+        services.register(ClusterManager.class, cluster);
         services.register(PlacementMachine.class, placement);
         services.register(
-                Questions.class,
-                new Questions(
-                        new PeerQuestionLink(
+                PeerRpc.class,
+                new PeerRpc(
+                        new PeerRpcTransport(
                                 cluster.calls(),
-                                CallKind.QUESTIONS,
+                                CallKind.RPC,
                                 groups.nodeId(),
                                 () -> cluster.members().byNode().keySet())));
         for (Domain domain : domains) {
@@ -247,7 +247,7 @@ record Core(
     }
 
     private static List<StateMachine<?, ?>> machines(
-            GroupInfo group, PlacementMachine placement, Cluster cluster, List<Domain> domains) {
+            GroupInfo group, PlacementMachine placement, ClusterManager cluster, List<Domain> domains) {
         List<StateMachine<?, ?>> machines = new ArrayList<>();
         if (group.kind() == GroupKind.META) {
             machines.add(placement);
@@ -257,21 +257,21 @@ record Core(
         return machines;
     }
 
-    private static MovedState moved(List<Domain> domains) {
-        List<MovedState> all = domains.stream().map(Domain::moved).toList();
-        return new MovedState() {
+    private static StateMigration moved(List<Domain> domains) {
+        List<StateMigration> all = domains.stream().map(Domain::movedState).toList();
+        return new StateMigration() {
             @Override
-            public List<StateMachine<?, ?>> from(GroupInfo group) {
-                return each(moved -> moved.from(group));
+            public List<StateMachine<?, ?>> sources(GroupInfo group) {
+                return each(moved -> moved.sources(group));
             }
 
             @Override
-            public List<StateMachine<?, ?>> into(GroupInfo group) {
-                return each(moved -> moved.into(group));
+            public List<StateMachine<?, ?>> targets(GroupInfo group) {
+                return each(moved -> moved.targets(group));
             }
 
             private List<StateMachine<?, ?>> each(
-                    Function<MovedState, List<StateMachine<?, ?>>> machines) {
+                    Function<StateMigration, List<StateMachine<?, ?>>> machines) {
                 return all.stream().flatMap(moved -> machines.apply(moved).stream()).toList();
             }
         };
@@ -280,10 +280,10 @@ record Core(
     private static void found(RaftGroup meta, PlacementMachine placement)
             throws IOException, InterruptedException {
         try {
-            Outcome outcome =
-                    Founding.of(meta, placement, VersionCommand.version())
+            ProposalOutcome outcome =
+                    MetaBootstrap.bootstrap(meta, placement, VersionCommand.version())
                             .get(READY.toSeconds(), TimeUnit.SECONDS);
-            if (!placement.isFounded()) {
+            if (!placement.isBootstrapped()) {
                 throw new NodeStartException("the cluster could not be founded: " + outcome);
             }
         } catch (ExecutionException | TimeoutException e) {
@@ -298,8 +298,8 @@ record Core(
             return;
         }
         try {
-            Outcome outcome =
-                    Founding.raise(meta, FormatLevel.NEWEST, VersionCommand.version())
+            ProposalOutcome outcome =
+                    MetaBootstrap.raiseFormatLevel(meta, FormatLevel.NEWEST, VersionCommand.version())
                             .get(READY.toSeconds(), TimeUnit.SECONDS);
             LOG.info("the directory is written in format {}: {}", FormatLevel.NEWEST, outcome);
         } catch (ExecutionException | TimeoutException e) {
@@ -307,7 +307,7 @@ record Core(
         }
     }
 
-    private static @Nullable JoinTo joinTo(NodeConfig config) throws IOException {
+    private static @Nullable JoinTarget joinTo(NodeConfig config) throws IOException {
         String address = config.values().text("cluster.join");
         String token = config.values().text("cluster.token");
         if (address.isEmpty()) {
@@ -317,12 +317,12 @@ record Core(
             throw new NodeStartException(
                     "to join a cluster takes a token, too: 'mainstay cluster invite' on one of its nodes prints the whole line");
         }
-        return new JoinTo(new Address("", USUAL_PORT).full(address), token);
+        return new JoinTarget(new AdvertisedPeerAddress("", USUAL_PORT).withDefaultPort(address), token);
     }
 
     /// Where other nodes reach this one.
-    static Address address(NodeConfig config) {
-        return new Address(
+    static AdvertisedPeerAddress address(NodeConfig config) {
+        return new AdvertisedPeerAddress(
                 config.values().text("cluster.address"), config.values().intValue("peer.port"));
     }
 
@@ -341,17 +341,17 @@ record Core(
                 usual.nodeId(),
                 queueGroups,
                 usual.serviceGroups(),
-                usual.scratch(),
+                usual.nodeLocalGroups(),
                 // Who wants small files wants a small journal.
                 Math.min(usual.snapshotLogBytes(), segmentBytes),
                 usual.snapshotInterval(),
-                usual.maxBytesUnderWay());
+                usual.maxPendingBytes());
     }
 
     /// Whether clients are served: every raft group with a member here has a leader, on this node or another, and the journal takes writes.
     boolean isReady() {
-        return !journal.failed()
-                && groups.hosted().stream().allMatch(group -> group.status().role().isServed());
+        return !journal.hasFailed()
+                && groups.hosted().stream().allMatch(group -> group.status().role().hasLeader());
     }
 
     @Override

@@ -20,7 +20,7 @@ record GroupFacts(
     /// Of all groups that others may have, too.
     static List<GroupFacts> of(RaftGroups groups) {
         return groups.hosted().stream()
-                .filter(group -> !group.info().kind().isOfOneNode())
+                .filter(group -> !group.info().kind().isNodeLocal())
                 .map(group -> of(group.status()))
                 .toList();
     }

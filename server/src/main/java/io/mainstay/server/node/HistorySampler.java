@@ -121,11 +121,11 @@ final class HistorySampler implements AutoCloseable {
     private void groups() {
         for (RaftGroup group : groups.hosted()) {
             RaftGroup.Role role = group.status().role();
-            if (!role.isServed() && down.add(group.name())) {
+            if (!role.hasLeader() && down.add(group.name())) {
                 history.happened(
                         Event.Kind.RAFT_GROUP,
                         "The raft group %s is out of service: %s".formatted(group.name(), role));
-            } else if (role.isServed() && down.remove(group.name())) {
+            } else if (role.hasLeader() && down.remove(group.name())) {
                 history.happened(
                         Event.Kind.RAFT_GROUP,
                         "The raft group %s is in service again".formatted(group.name()));

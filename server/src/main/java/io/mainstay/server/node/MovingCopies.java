@@ -1,6 +1,6 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Member;
+import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.VoterPlan;
 
 import org.jspecify.annotations.Nullable;
@@ -15,35 +15,35 @@ import java.util.Comparator;
 record MovingCopies(ClusterPicture now, int from, int to) {
 
     /// @return null: none are on their way
-    static @Nullable MovingCopies of(ClusterPicture now, Collection<Member> members) {
+    static @Nullable MovingCopies of(ClusterPicture now, Collection<ClusterMember> members) {
         return members.stream()
                 .filter(member -> isGiving(now, member))
-                .map(Member::node)
+                .map(ClusterMember::node)
                 .findFirst()
                 .map(from -> new MovingCopies(now, from, taker(now, members)))
                 .orElse(null);
     }
 
     /// Whether others are about to take a node's copies over.
-    private static boolean isGiving(ClusterPicture now, Member member) {
-        return member.copies() == Member.Copies.ELSEWHERE && now.hasQueues(member.node());
+    private static boolean isGiving(ClusterPicture now, ClusterMember member) {
+        return member.replicaPreference() == ClusterMember.ReplicaPreference.ELSEWHERE && now.hasQueues(member.node());
     }
 
     /// Who lacks something: those that were wanted once keep that word.
-    private static int taker(ClusterPicture now, Collection<Member> members) {
+    private static int taker(ClusterPicture now, Collection<ClusterMember> members) {
         QueueCopies copies = new QueueCopies(now);
         return members.stream()
-                .filter(member -> member.copies() != Member.Copies.ELSEWHERE)
+                .filter(member -> member.replicaPreference() != ClusterMember.ReplicaPreference.ELSEWHERE)
                 .filter(member -> !member.isLeaving() && !copies.isWhole(member.node()))
                 .filter(
                         member ->
-                                member.copies() == Member.Copies.WANTED
+                                member.replicaPreference() == ClusterMember.ReplicaPreference.WANTED
                                         || now.hasQueues(member.node()))
                 .min(
                         Comparator.comparing(
-                                        (Member member) -> member.copies() != Member.Copies.WANTED)
-                                .thenComparing(Member::node))
-                .map(Member::node)
+                                        (ClusterMember member) -> member.replicaPreference() != ClusterMember.ReplicaPreference.WANTED)
+                                .thenComparing(ClusterMember::node))
+                .map(ClusterMember::node)
                 .orElse(0);
     }
 

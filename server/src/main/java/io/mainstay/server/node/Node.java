@@ -12,7 +12,7 @@ import io.mainstay.head.base.NodeBackup;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.TlsKeys;
 import io.mainstay.head.web.EventLoops;
-import io.mainstay.kernel.cluster.Cluster;
+import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ImpairmentFailover;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.VitalsMonitor;
@@ -79,8 +79,8 @@ public final class Node implements StartedNode {
             OpenNetwork.check(config, services.get(Access.class));
             watch.step(() -> "opens its ports; open are " + node.addresses().keySet());
             node.heads(config, core, tracing);
-            core.domains().forEach(Domain::opened);
-            core.cluster().started(node.addresses());
+            core.domains().forEach(Domain::onListening);
+            core.cluster().onStarted(node.addresses());
             core.cluster().removed().thenAccept(node.mustEnd::complete);
             LOG.info("node {} is ready: {}", config.nodeId(), node.addresses());
             return node;
@@ -117,7 +117,7 @@ public final class Node implements StartedNode {
     private void heads(NodeConfig config, Core core, @Nullable Tracing tracing) throws IOException {
         NodeMetrics metrics = new NodeMetrics(core.groups(), core.journal());
         parts.add(metrics);
-        core.domains().forEach(domain -> domain.measure(metrics));
+        core.domains().forEach(domain -> domain.registerMetrics(metrics));
         if (tracing != null) {
             metrics.tracing(tracing);
         }
@@ -125,7 +125,7 @@ public final class Node implements StartedNode {
         parts.add(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
         ResourceAlarm alarm =
                 new ResourceAlarm(
-                        core.journal()::full,
+                        core.journal()::isFull,
                         core.groups()::isQuorumDiskLow,
                         new MemoryAlarm(
                                 new JvmMemory(),
@@ -221,12 +221,12 @@ public final class Node implements StartedNode {
                         parts::add),
                 !core.groups().hosted(GroupKind.QUEUES).isEmpty(),
                 parts);
-        vitals.started();
+        vitals.onStarted();
     }
 
     /// Watches the resources of all nodes, and keeps leadership off those that are impaired.
     private VitalsMonitor vitals(Core core, ResourceAlarm alarm) {
-        Cluster cluster = core.cluster();
+        ClusterManager cluster = core.cluster();
         Clock clock = core.platform().clock();
         VitalsMonitor vitals =
                 new VitalsMonitor(
@@ -236,7 +236,7 @@ public final class Node implements StartedNode {
                         new VitalsMonitor.Resources(
                                 alarm::diskLow, alarm.memory()::low, core.journal()::stats),
                         clock);
-        cluster.chooseLeadersBy(vitals);
+        cluster.setLeaderFitness(vitals);
         ImpairmentFailover failover = new ImpairmentFailover(core.groups(), cluster, vitals, clock);
         Runnable tick =
                 () -> {

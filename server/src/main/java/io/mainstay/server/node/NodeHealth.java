@@ -1,8 +1,8 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Cluster;
+import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.Impairment;
-import io.mainstay.kernel.cluster.Member;
+import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 /// @param certificateEnd when the certificate ends that clients are shown; `null` without TLS
 record NodeHealth(
         RaftGroups groups,
-        Cluster cluster,
+        ClusterManager cluster,
         Journal journal,
         Registry registry,
         ResourceAlarm alarm,
@@ -100,7 +100,7 @@ record NodeHealth(
     }
 
     private void journal(List<Problem> problems) {
-        if (journal.failed()) {
+        if (journal.hasFailed()) {
             problems.add(
                     new Problem(
                             "journal-failed",
@@ -117,12 +117,12 @@ record NodeHealth(
             RaftGroup.GroupStatus status = group.status();
             if (status.role() != RaftGroup.Role.FENCED && lacksMajority(status.voters())) {
                 halted = true;
-            } else if (!status.role().isServed()) {
-                (group.staysFenced() ? stay : comeBack).add(group);
+            } else if (!status.role().hasLeader()) {
+                (group.isPermanentlyFenced() ? stay : comeBack).add(group);
             }
         }
         // Without a journal no raft group serves, and nothing else is to be done.
-        if (!journal.failed()) {
+        if (!journal.hasFailed()) {
             down(
                     stay,
                     "It does not come back by itself: the log names the entry or file; restart the node, and if that does not help restore a backup.",
@@ -163,14 +163,14 @@ record NodeHealth(
     private boolean lacksMajority(List<Integer> voters) {
         long there =
                 voters.stream()
-                        .filter(node -> node == groups.nodeId() || cluster.answers(node))
+                        .filter(node -> node == groups.nodeId() || cluster.isReachable(node))
                         .count();
         return there <= voters.size() / 2;
     }
 
     private void nodes(List<Problem> problems) {
-        for (Member member : cluster.members().byNode().values()) {
-            if (member.node() != groups.nodeId() && !cluster.answers(member.node())) {
+        for (ClusterMember member : cluster.members().byNode().values()) {
+            if (member.node() != groups.nodeId() && !cluster.isReachable(member.node())) {
                 problems.add(
                         new Problem(
                                 "node-away",
@@ -305,7 +305,7 @@ record NodeHealth(
 
     /// It renews itself, so it never comes this near to its end while all is well.
     private void linkCertificate(List<Problem> problems) {
-        Instant end = cluster.certificateEnd();
+        Instant end = cluster.certificateExpiry();
         if (end != null
                 && end.isBefore(Instant.ofEpochMilli(clock.wallMs()).plus(CERTIFICATE_LEFT))) {
             problems.add(

@@ -71,8 +71,8 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .register(meters);
         Gauge.builder("mainstay.journal.segments", journal, j -> j.stats().segments())
                 .register(meters);
-        Gauge.builder("mainstay.journal.failed", journal, j -> j.failed() ? 1 : 0).register(meters);
-        Gauge.builder("mainstay.journal.full", journal, j -> j.full() ? 1 : 0).register(meters);
+        Gauge.builder("mainstay.journal.failed", journal, j -> j.hasFailed() ? 1 : 0).register(meters);
+        Gauge.builder("mainstay.journal.full", journal, j -> j.isFull() ? 1 : 0).register(meters);
     }
 
     private void group(RaftGroup group) {
@@ -83,7 +83,7 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
                         g -> g.status().role() == RaftGroup.Role.LEADER ? 1 : 0)
                 .tags(tags)
                 .register(meters);
-        Gauge.builder("mainstay.group.served", group, g -> g.status().role().isServed() ? 1 : 0)
+        Gauge.builder("mainstay.group.served", group, g -> g.status().role().hasLeader() ? 1 : 0)
                 .description("whether this node or another one leads it")
                 .tags(tags)
                 .register(meters);

@@ -1,6 +1,6 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Cluster;
+import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.peer.CallKind;
@@ -32,7 +32,7 @@ final class Pictures {
     private static final long LAST_RECHECK_MS = 1_600;
 
     private final Supplier<Map<Integer, Set<Impairment>>> impairments;
-    private final Cluster cluster;
+    private final ClusterManager cluster;
     private final RaftGroups groups;
     private final Clock clock;
     private final String name;
@@ -40,7 +40,7 @@ final class Pictures {
     /// @param name of this node, as its people named it
     /// @param room what it has for copies of queues
     Pictures(
-            Cluster cluster,
+            ClusterManager cluster,
             RaftGroups groups,
             Clock clock,
             String name,

@@ -1,6 +1,6 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Cluster;
+import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Whether the raft groups of a node that starts are served, and what is missing.
-record Readiness(RaftGroups groups, Cluster cluster) {
+record Readiness(RaftGroups groups, ClusterManager cluster) {
 
     private static final Duration LOOK = Duration.ofSeconds(1);
 
@@ -21,11 +21,11 @@ record Readiness(RaftGroups groups, Cluster cluster) {
         long before = -1;
         for (int still = 0; !groups.awaitReady(LOOK); still++) {
             long progress = progress();
-            if (progress != before || !cluster.away().isEmpty()) {
+            if (progress != before || !cluster.describeUnreachable().isEmpty()) {
                 still = 0;
             }
             before = progress;
-            if (groups.waitsForRelease() != null || still >= stuck.toSeconds()) {
+            if (groups.newerFormatError() != null || still >= stuck.toSeconds()) {
                 return false;
             }
         }
@@ -42,14 +42,14 @@ record Readiness(RaftGroups groups, Cluster cluster) {
 
     /// Behind "the node", in words.
     String waitsFor() {
-        String away = cluster.away();
+        String away = cluster.describeUnreachable();
         if (!away.isEmpty()) {
             return "waits for enough of its cluster; these do not answer: " + away;
         }
         List<RaftGroup.GroupStatus> all = groups.hosted().stream().map(RaftGroup::status).toList();
         String leaderless =
                 all.stream()
-                        .filter(group -> !group.role().isServed())
+                        .filter(group -> !group.role().hasLeader())
                         .map(RaftGroup.GroupStatus::name)
                         .collect(Collectors.joining(", "));
         if (!leaderless.isEmpty()) {

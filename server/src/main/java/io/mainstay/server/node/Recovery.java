@@ -1,8 +1,8 @@
 package io.mainstay.server.node;
 
 import io.mainstay.kernel.cluster.ClusterDirectory;
-import io.mainstay.kernel.group.FoundingAnew;
-import io.mainstay.kernel.group.FoundingAnew.Held;
+import io.mainstay.kernel.group.ForceNewCluster;
+import io.mainstay.kernel.group.ForceNewCluster.GroupSummary;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
@@ -39,20 +39,20 @@ public final class Recovery {
     /// @throws IOException with a sentence for people if there is nothing to recover
     public static Survivor look(NodeConfig config) throws IOException {
         Platform platform = RealPlatform.at(config.dataDir());
-        if (RaftGroups.founded(platform) == null) {
+        if (RaftGroups.hasBootstrapped(platform) == null) {
             throw new NodeStartException(
                     "%s is no data directory of a node (--data)".formatted(config.dataDir()));
         }
-        Map<Integer, String> others = ClusterDirectory.others(platform.disk());
+        Map<Integer, String> others = ClusterDirectory.peerAddresses(platform.disk());
         try (Closeable lock = lock(config, platform);
                 SegmentedJournal journal = journal(config, platform)) {
-            List<Held> held = FoundingAnew.look(platform, journal);
+            List<GroupSummary> held = ForceNewCluster.inspect(platform, journal);
             return new Survivor(
                     others,
                     ClusterDirectory.names(platform.disk()),
-                    held.stream().mapToLong(Held::end).sum(),
-                    Instant.ofEpochMilli(held.stream().mapToLong(Held::timeMs).max().orElse(0)),
-                    RaftGroups.queueGroups(platform.disk()) > 0);
+                    held.stream().mapToLong(GroupSummary::end).sum(),
+                    Instant.ofEpochMilli(held.stream().mapToLong(GroupSummary::timeMs).max().orElse(0)),
+                    RaftGroups.dataGroups(platform.disk()) > 0);
         }
     }
 
@@ -64,8 +64,8 @@ public final class Recovery {
         try (Closeable lock = lock(config, platform);
                 SegmentedJournal journal = journal(config, platform)) {
             RestoreMarker.write(platform.disk());
-            FoundingAnew.run(platform, journal, config.dataGroups());
-            ClusterDirectory.leaveOthers(platform.disk());
+            ForceNewCluster.run(platform, journal, config.dataGroups());
+            ClusterDirectory.detachFromCluster(platform.disk());
         }
         return RestoredNode.look(config);
     }

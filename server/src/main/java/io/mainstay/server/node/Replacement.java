@@ -1,6 +1,6 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Member;
+import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.VoterPlan;
 
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ record Replacement(
 
     /// @param alone queues that are on this node only
     static Replacement of(
-            ClusterPicture now, Collection<Member> members, int node, List<String> alone) {
+            ClusterPicture now, Collection<ClusterMember> members, int node, List<String> alone) {
         String name = now.name(node);
         List<String> others =
                 members.stream()
@@ -36,10 +36,10 @@ record Replacement(
         int stay =
                 members.stream()
                         .filter(member -> member.node() == node)
-                        .mapToInt(Member::leavingWhenOthersAre)
+                        .mapToInt(ClusterMember::requiredRemainingNodes)
                         .filter(known -> known > 0)
                         .findFirst()
-                        .orElse(VoterPlan.stayFor(now.names().size()));
+                        .orElse(VoterPlan.requiredRemainingNodes(now.names().size()));
         boolean needsMachine = now.names().size() - 1 < stay;
         List<String> steps = new ArrayList<>();
         steps.add(

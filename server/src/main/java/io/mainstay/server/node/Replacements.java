@@ -1,8 +1,8 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Cluster;
-import io.mainstay.kernel.cluster.Member;
-import io.mainstay.kernel.cluster.Members;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.ClusterMembers;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.kernel.group.FormatLevel;
@@ -24,7 +24,7 @@ final class Replacements {
 
     static final Duration LOOK = Duration.ofSeconds(5);
 
-    private final Cluster cluster;
+    private final ClusterManager cluster;
     private final RaftGroups groups;
     private final Pictures pictures;
     private final IntFunction<List<String>> alone;
@@ -32,7 +32,7 @@ final class Replacements {
 
     /// @param alone queues that are on a node only
     Replacements(
-            Cluster cluster,
+            ClusterManager cluster,
             RaftGroups groups,
             Pictures pictures,
             IntFunction<List<String>> alone,
@@ -50,13 +50,13 @@ final class Replacements {
     }
 
     void look() {
-        Members members = cluster.members();
-        List<Member> leaving =
-                members.byNode().values().stream().filter(Member::isLeaving).toList();
+        ClusterMembers members = cluster.members();
+        List<ClusterMember> leaving =
+                members.byNode().values().stream().filter(ClusterMember::isLeaving).toList();
         boolean letsGo =
                 !leaving.isEmpty()
                         && groups.meta().status().role() == RaftGroup.Role.LEADER
-                        && VoterPlan.enoughStay(members.byNode().values());
+                        && VoterPlan.enoughNodesRemain(members.byNode().values());
         boolean copiesMayChange = copies.mayChange();
         if (!letsGo && !copiesMayChange) {
             return;
@@ -70,13 +70,13 @@ final class Replacements {
         }
     }
 
-    private void letGo(ClusterPicture now, Member member) {
+    private void letGo(ClusterPicture now, ClusterMember member) {
         boolean known =
                 now.groups().values().stream().anyMatch(GroupFacts::isOfQueues)
                         && now.groups().values().stream().allMatch(group -> now.leader(group) >= 0);
         if (!known
                 || Replacement.votes(now, member.node()) > 0
-                || !member.isLosingData() && !alone.apply(member.node()).isEmpty()) {
+                || !member.allowsDataLoss() && !alone.apply(member.node()).isEmpty()) {
             return;
         }
         cluster.remove(member.node())

@@ -2,7 +2,7 @@ package io.mainstay.server.node;
 
 import io.mainstay.access.api.Access;
 import io.mainstay.common.NodeServices;
-import io.mainstay.kernel.group.BrokenState;
+import io.mainstay.kernel.group.SnapshotLoadPolicy;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.registry.api.Registry;
 import io.mainstay.registry.api.RegistryView;
@@ -37,8 +37,8 @@ public final class RestoredNode {
     /// The others are members of the cluster that was, and none of this one.
     private static void forgetOthers(Core core) throws IOException {
         if (core.cluster().members().byNode().size() > 1) {
-            core.cluster().started(Map.of());
-            core.cluster().forgetOthers();
+            core.cluster().onStarted(Map.of());
+            core.cluster().removeAllOthers();
             awaitQueues(core.services().get(MessagingTotals.class));
         }
     }
@@ -62,7 +62,7 @@ public final class RestoredNode {
     /// @throws IOException with a sentence for people if a node would not start on it
     public static Contents look(NodeConfig config) throws IOException {
         try (Core core = Core.open(config)) {
-            BrokenState.requireLoaded(core.groups());
+            SnapshotLoadPolicy.requireLoaded(core.groups());
             forgetOthers(core);
             NodeServices services = core.services();
             Registry registry = services.get(Registry.class);

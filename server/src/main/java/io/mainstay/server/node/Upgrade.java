@@ -1,7 +1,7 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Member;
-import io.mainstay.kernel.cluster.Members;
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.ClusterMembers;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.group.FormatLevel;
 
@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /// @param objection why it cannot be raised, a sentence; empty if it can, or need not
 record Upgrade(int from, int to, String objection) {
 
-    static Upgrade of(Placement placement, Members members) {
+    static Upgrade of(Placement placement, ClusterMembers members) {
         int from = placement.level();
         int to = Math.max(from, FormatLevel.NEWEST);
         String behind =
@@ -31,7 +31,7 @@ record Upgrade(int from, int to, String objection) {
                         : "Upgrade these first, they could not read it: " + behind + ".");
     }
 
-    private static String named(Member member) {
+    private static String named(ClusterMember member) {
         return "%s (release %s)".formatted(member.name(), member.release());
     }
 

@@ -1,6 +1,6 @@
 package io.mainstay.coordination.service;
 
-import io.mainstay.kernel.question.Question;
+import io.mainstay.kernel.question.RpcMethod;
 import io.mainstay.server.golden.Format;
 
 import java.nio.ByteBuffer;
@@ -9,7 +9,7 @@ import java.util.List;
 /// The package-private formats of coordination, for the golden-byte tests.
 public final class CoordinationFormats {
 
-    public static final Question<List<Long>, HeardSessions> HEARTBEATS = HeardSessions.question(1);
+    public static final RpcMethod<List<Long>, HeardSessions> HEARTBEATS = HeardSessions.question(1);
 
     public static final List<Format<?>> ALL =
             List.of(

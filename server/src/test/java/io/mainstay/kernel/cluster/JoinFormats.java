@@ -24,18 +24,18 @@ public final class JoinFormats {
     public static List<Format<?>> all() throws GeneralSecurityException, IOException {
         SharedSecret secret = SharedSecret.of(SECRET);
         PeerKeys keys =
-                Authority.create("golden", Instant.EPOCH).keysFor("golden", 2, Instant.EPOCH);
+                ClusterCa.create("golden", Instant.EPOCH).issueKeys("golden", 2, Instant.EPOCH);
         return List.of(
                 Format.of(
                         "peer/discovery-request",
                         byte[].class,
-                        Greeting::question,
+                        SeedStatus::encodeRequest,
                         JoinFormats::nonce),
                 Format.of(
                         "peer/discovery-response",
-                        Greeting.class,
-                        greeting -> greeting.answer(secret, NONCE, FINGERPRINT),
-                        bytes -> Greeting.read(bytes, secret, NONCE, FINGERPRINT)),
+                        SeedStatus.class,
+                        greeting -> greeting.encodeResponse(secret, NONCE, FINGERPRINT),
+                        bytes -> SeedStatus.decodeResponse(bytes, secret, NONCE, FINGERPRINT)),
                 Format.of(
                         "peer/join-request",
                         JoinRequest.class,
@@ -44,7 +44,7 @@ public final class JoinFormats {
                 Format.of(
                         "peer/removal-request",
                         String.class,
-                        Standing::request,
+                        MembershipCheck::encodeRequest,
                         JoinFormats::directoryId),
                 Format.of(
                         "peer/removal-response",
@@ -54,16 +54,16 @@ public final class JoinFormats {
                 Format.of(
                         "peer/trusted-cas-response",
                         TrustedCas.class,
-                        cas -> AuthorityChange.encodeTrusted(cas.names()),
-                        bytes -> new TrustedCas(AuthorityChange.decodeTrusted(bytes))),
+                        cas -> CaRotation.encodeTrusted(cas.names()),
+                        bytes -> new TrustedCas(CaRotation.decodeTrusted(bytes))),
                 Format.of(
                                 "peer/join-response",
-                                JoinAnswer.class,
-                                JoinAnswer::encode,
-                                JoinAnswer::decode)
+                                JoinResponse.class,
+                                JoinResponse::encode,
+                                JoinResponse::decode)
                         .withExamples(
                                 List.of(
-                                        new JoinAnswer(
+                                        new JoinResponse(
                                                 "golden",
                                                 2,
                                                 4,
@@ -77,16 +77,16 @@ public final class JoinFormats {
     private record TrustedCas(List<String> names) {}
 
     private static ByteBuffer encode(Removal removal) {
-        Members members =
-                new Members(
+        ClusterMembers members =
+                new ClusterMembers(
                         new TreeMap<>(),
                         new TreeMap<>(),
                         new TreeMap<>(Map.of(2, "removed")),
                         2,
                         null,
                         null);
-        return Standing.answer(
-                fields(Standing.request(removal.removed() ? "removed" : "present")), members);
+        return MembershipCheck.encodeResponse(
+                fields(MembershipCheck.encodeRequest(removal.removed() ? "removed" : "present")), members);
     }
 
     private static String directoryId(ByteBuffer request) {

@@ -44,26 +44,26 @@ public final class LargeCommandFormats {
     private static ByteBuffer encode(LargeEntry entry) {
         return switch (entry) {
             case Chunk e ->
-                    Entry.chunk(e.timeMs(), e.isBody(), e.position(), e.bytes().duplicate());
+                    LogEntryCodec.encodeChunk(e.timeMs(), e.isBody(), e.position(), e.bytes().duplicate());
             case Last e ->
                     proposal(e.head(), e.payloadBytes(), e.isBody())
                             .forwarded(e.origin(), e.number(), TERM, _ -> {})
-                            .entry(e.timeMs());
+                            .toEntry(e.timeMs());
         };
     }
 
     private static LargeEntry entry(ByteBuffer bytes) {
-        long timeMs = Entry.timeMs(bytes);
-        boolean isBody = Entry.hasBodyPayload(bytes);
-        int position = Entry.payloadPosition(bytes);
-        ByteBuffer rest = behind(bytes, Entry.HEADER_BYTES);
-        return Entry.isLast(bytes)
+        long timeMs = LogEntryCodec.timeMs(bytes);
+        boolean isBody = LogEntryCodec.hasStoredPayload(bytes);
+        int position = LogEntryCodec.payloadPosition(bytes);
+        ByteBuffer rest = behind(bytes, LogEntryCodec.HEADER_BYTES);
+        return LogEntryCodec.isLast(bytes)
                 ? new Last(
                         timeMs,
                         isBody,
                         position,
-                        Entry.origin(bytes),
-                        Entry.number(bytes),
+                        LogEntryCodec.origin(bytes),
+                        LogEntryCodec.proposalNumber(bytes),
                         behind(rest, Proposal.COMMAND_HEADER_BYTES))
                 : new Chunk(timeMs, isBody, position, rest);
     }
@@ -86,27 +86,27 @@ public final class LargeCommandFormats {
             case Forward f -> {
                 int length = f.position() + f.chunk().remaining() + 1;
                 Proposal proposal = proposal(f.head(), length, f.isBody());
-                yield Frame.largeProposal(
-                        Frame.proposal(GROUP, INCARNATION, TERM, f.number(), 1, false, proposal),
-                        new Frame.PayloadChunk(
+                yield RaftFrame.largeProposal(
+                        RaftFrame.proposal(GROUP, INCARNATION, TERM, f.number(), 1, false, proposal),
+                        new RaftFrame.PayloadChunk(
                                 f.isBody(), length, f.position(), f.chunk().duplicate()));
             }
             case Received f ->
-                    Frame.decode(Frame.indexQuestion(GROUP, TERM, INCARNATION))
+                    RaftFrame.decode(RaftFrame.readIndexRequest(GROUP, TERM, INCARNATION))
                             .payloadReceived(f.number(), f.bytes());
         };
     }
 
     private static LargeFrame frame(ByteBuffer bytes) {
-        Frame frame = Frame.decode(bytes);
-        if (frame.kind() == Frame.PAYLOAD_RECEIVED) {
+        RaftFrame frame = RaftFrame.decode(bytes);
+        if (frame.kind() == RaftFrame.PAYLOAD_RECEIVED) {
             return new Received(frame.body().getLong(), frame.body().getInt());
         }
-        Frame.PayloadChunk chunk = Frame.PayloadChunk.read(frame.body());
-        Frame.Submitted sent = Frame.Submitted.read(frame.body());
+        RaftFrame.PayloadChunk chunk = RaftFrame.PayloadChunk.read(frame.body());
+        RaftFrame.ForwardedProposal sent = RaftFrame.ForwardedProposal.read(frame.body());
         return new Forward(
                 sent.number(),
-                chunk.isBody(),
+                chunk.isStored(),
                 chunk.position(),
                 chunk.bytes(),
                 behind(sent.commands(), Proposal.COMMAND_HEADER_BYTES));

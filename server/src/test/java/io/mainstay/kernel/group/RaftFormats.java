@@ -13,7 +13,7 @@ import java.util.List;
 public final class RaftFormats {
 
     /// Classes whose `byte` constants are kinds of frames.
-    public static final List<Class<?>> WITH_KINDS = List.of(Frame.class, Supplies.class);
+    public static final List<Class<?>> WITH_KINDS = List.of(RaftFrame.class, SnapshotServer.class);
 
     public static final List<Format<?>> ALL =
             List.of(
@@ -55,7 +55,7 @@ public final class RaftFormats {
             Header header, long number, long lowest, boolean freeing, ByteBuffer command)
             implements RaftFrame {}
 
-    private record Rejection(Header header, long number, Outcome.Refused refused)
+    private record Rejection(Header header, long number, ProposalOutcome.Rejected refused)
             implements RaftFrame {}
 
     private record IndexRequest(Header header) implements RaftFrame {}
@@ -66,20 +66,20 @@ public final class RaftFormats {
         int group = value.header().group();
         int id = value.header().correlationId();
         long incarnation = value.header().incarnation();
-        Frame request = Frame.decode(Frame.indexQuestion(group, id, incarnation));
+        RaftFrame request = RaftFrame.decode(RaftFrame.readIndexRequest(group, id, incarnation));
         return switch (value) {
             case Vote f ->
-                    Frame.encode(
+                    RaftFrame.encode(
                             group,
-                            Frame.REQUEST,
+                            RaftFrame.REQUEST,
                             VOTE_VERSION,
                             id,
                             incarnation,
                             new VoteRequestData().setClusterId(f.cluster()));
-            case ReadRequest f -> Frame.readQuestion(group, id, incarnation, f.term());
-            case ReadResponse f -> request.readAnswer(f.leads());
+            case ReadRequest f -> RaftFrame.leaderCheckRequest(group, id, incarnation, f.term());
+            case ReadResponse f -> request.leaderCheckResponse(f.leads());
             case Forward f ->
-                    Frame.proposal(
+                    RaftFrame.proposal(
                             group,
                             incarnation,
                             id,
@@ -87,37 +87,37 @@ public final class RaftFormats {
                             f.lowest(),
                             f.freeing(),
                             proposal(f.command()));
-            case Rejection f -> request.refusal(f.number(), f.refused());
-            case IndexRequest _ -> Frame.indexQuestion(group, id, incarnation);
-            case IndexResponse f -> Frame.indexAnswer(group, id, incarnation, f.index());
+            case Rejection f -> request.rejection(f.number(), f.refused());
+            case IndexRequest _ -> RaftFrame.readIndexRequest(group, id, incarnation);
+            case IndexResponse f -> RaftFrame.readIndexResponse(group, id, incarnation, f.index());
         };
     }
 
     private static RaftFrame frame(ByteBuffer bytes) {
-        Frame frame = Frame.decode(bytes);
+        RaftFrame frame = RaftFrame.decode(bytes);
         Header header = new Header(frame.group(), frame.correlationId(), frame.incarnation());
         ByteBuffer body = frame.body();
         return switch (frame.kind()) {
-            case Frame.REQUEST ->
+            case RaftFrame.REQUEST ->
                     new Vote(
                             header,
                             new VoteRequestData(new ByteBufferAccessor(body), frame.version())
                                     .clusterId());
-            case Frame.READ_QUESTION -> new ReadRequest(header, body.getInt());
-            case Frame.READ_ANSWER -> new ReadResponse(header, frame.api() == 1);
-            case Frame.PROPOSAL -> {
-                Frame.Submitted sent = Frame.Submitted.read(body);
+            case RaftFrame.LEADER_CHECK_REQUEST -> new ReadRequest(header, body.getInt());
+            case RaftFrame.LEADER_CHECK_RESPONSE -> new ReadResponse(header, frame.api() == 1);
+            case RaftFrame.PROPOSAL -> {
+                RaftFrame.ForwardedProposal sent = RaftFrame.ForwardedProposal.read(body);
                 yield new Forward(
                         header,
                         sent.number(),
-                        sent.lowest(),
+                        sent.lowestPending(),
                         sent.freeing(),
                         command(sent.commands()));
             }
-            case Frame.PROPOSAL_REFUSED ->
-                    new Rejection(header, body.getLong(), Frame.readRefusal(body));
-            case Frame.INDEX_QUESTION -> new IndexRequest(header);
-            case Frame.INDEX_ANSWER -> new IndexResponse(header, body.getLong());
+            case RaftFrame.PROPOSAL_REJECTED ->
+                    new Rejection(header, body.getLong(), RaftFrame.readRejection(body));
+            case RaftFrame.READ_INDEX_REQUEST -> new IndexRequest(header);
+            case RaftFrame.READ_INDEX_RESPONSE -> new IndexResponse(header, body.getLong());
             default -> throw new IllegalArgumentException("frame kind " + frame.kind());
         };
     }
@@ -137,14 +137,14 @@ public final class RaftFormats {
     private static ByteBuffer encode(LogEntry entry) {
         return proposal(entry.command())
                 .forwarded(entry.origin(), entry.number(), 1, _ -> {})
-                .entry(entry.timeMs());
+                .toEntry(entry.timeMs());
     }
 
     private static LogEntry entry(ByteBuffer bytes) {
-        long timeMs = Entry.timeMs(bytes);
-        int origin = Entry.origin(bytes);
-        long number = Entry.number(bytes);
-        Entry.begin(bytes);
+        long timeMs = LogEntryCodec.timeMs(bytes);
+        int origin = LogEntryCodec.origin(bytes);
+        long number = LogEntryCodec.proposalNumber(bytes);
+        LogEntryCodec.seekFirstCommand(bytes);
         return new LogEntry(timeMs, origin, number, command(bytes));
     }
 
@@ -157,20 +157,20 @@ public final class RaftFormats {
     private static ByteBuffer encode(SnapshotRequest request) {
         return switch (request) {
             case Length r ->
-                    Supplies.question(
-                                    Supplies.LENGTH,
+                    SnapshotServer.requestHeader(
+                                    SnapshotServer.LENGTH,
                                     r.group(),
                                     new OffsetAndEpoch(r.offset(), r.epoch()),
                                     0)
                             .flip();
-            case Repair r -> Supplies.copies(r.group(), r.from(), r.to(), r.maxBytes());
+            case Repair r -> SnapshotServer.repairRequest(r.group(), r.from(), r.to(), r.maxBytes());
         };
     }
 
     private static SnapshotRequest snapshotRequest(ByteBuffer in) {
         byte kind = in.get();
         Length common = new Length(in.getInt(), in.getLong(), in.getInt());
-        return kind == Supplies.LENGTH
+        return kind == SnapshotServer.LENGTH
                 ? common
                 : new Repair(
                         common.group(),

@@ -25,13 +25,13 @@ public final class SnapshotTransferFormats {
                     Format.of(
                             "peer/snapshot-length-response",
                             Long.class,
-                            Supplies::lengthResponse,
+                            SnapshotServer::lengthResponse,
                             bytes -> bytes.hasRemaining() ? bytes.getLong() : -1L),
                     Format.of(
                             "peer/snapshot-files-response",
                             FileList.class,
-                            list -> Supplies.list(list.sizes()),
-                            bytes -> new FileList(Supplies.decodeList(bytes))),
+                            list -> SnapshotServer.encodeList(list.sizes()),
+                            bytes -> new FileList(SnapshotServer.decodeList(bytes))),
                     Format.of(
                                     "peer/snapshot-bodies-response",
                                     Block.class,
@@ -74,10 +74,10 @@ public final class SnapshotTransferFormats {
         ByteBuffer bytes =
                 switch (request) {
                     case Bodies r ->
-                            Supplies.bodiesRequest(
+                            SnapshotServer.payloadsRequest(
                                     group, snapshot, r.from(), r.to(), r.span(), r.maxBytes());
-                    case ListFiles _ -> Supplies.question(Supplies.FILES, group, snapshot, 0);
-                    case ReadFile r -> Supplies.fileRequest(group, snapshot, r.name(), r.from());
+                    case ListFiles _ -> SnapshotServer.requestHeader(SnapshotServer.FILES, group, snapshot, 0);
+                    case ReadFile r -> SnapshotServer.fileRequest(group, snapshot, r.name(), r.from());
                 };
         return bytes.flip();
     }
@@ -86,10 +86,10 @@ public final class SnapshotTransferFormats {
         byte kind = in.get();
         Header header = new Header(in.getInt(), in.getLong(), in.getInt());
         return switch (kind) {
-            case Supplies.BODIES ->
+            case SnapshotServer.PAYLOADS ->
                     new Bodies(header, in.getLong(), in.getLong(), in.getLong(), in.getInt());
-            case Supplies.FILES -> new ListFiles(header);
-            case Supplies.FILE -> {
+            case SnapshotServer.FILES -> new ListFiles(header);
+            case SnapshotServer.FILE -> {
                 FieldReader fields = new FieldReader(in);
                 yield new ReadFile(header, fields.text(), fields.number());
             }
@@ -98,9 +98,9 @@ public final class SnapshotTransferFormats {
     }
 
     private static ByteBuffer encode(Block block) {
-        BodyBlock.Builder builder = new BodyBlock.Builder(block.address());
+        PayloadBlock.Builder builder = new PayloadBlock.Builder(block.address());
         builder.add(block.address(), block.body().duplicate());
-        return NeededBodies.response(block.reached(), builder, block.decidedAt());
+        return PayloadTransferRange.encodeResponse(block.reached(), builder, block.decidedAt());
     }
 
     private static Block block(ByteBuffer in) throws IOException {
@@ -109,8 +109,8 @@ public final class SnapshotTransferFormats {
         long address = payload.getLong(Long.BYTES + Integer.BYTES);
         return new Block(
                 reached,
-                BodyBlock.replayed(address, reached, 0, payload).decidedAt(),
+                PayloadBlock.replayed(address, reached, 0, payload).livenessOffset(),
                 address,
-                BodyBlock.slice(payload, address, payload.remaining() - TABLE_BYTES));
+                PayloadBlock.slice(payload, address, payload.remaining() - TABLE_BYTES));
     }
 }

@@ -12,14 +12,14 @@ public final class LinkFormats {
             List.of(
                     Format.of(
                             "peer/hello",
-                            Hello.class,
+                            PeerHello.class,
                             hello -> hello.encode().nioBuffer(),
-                            bytes -> Hello.decode(Unpooled.wrappedBuffer(bytes))),
+                            bytes -> PeerHello.decode(Unpooled.wrappedBuffer(bytes))),
                     Format.of(
                             "peer/hello-rejection",
                             String.class,
-                            reason -> Hello.refusal(reason).nioBuffer(),
-                            bytes -> Hello.refused(Unpooled.wrappedBuffer(bytes))),
+                            reason -> PeerHello.encodeRejection(reason).nioBuffer(),
+                            bytes -> PeerHello.decodeRejection(Unpooled.wrappedBuffer(bytes))),
                     Format.of(
                             "peer/call-frame",
                             CallFrame.class,

@@ -71,15 +71,15 @@ public final class PeerFileFormats {
         }
     }
 
-    private static ByteBuffer serve(ByteBuffer request, PeerFiles.Source source) {
+    private static ByteBuffer serve(ByteBuffer request, PeerFileTransfer.Source source) {
         RecordingCalls calls = new RecordingCalls(ByteBuffer.allocate(0));
         files(calls).serve(CallKind.PROBE, source);
         return calls.receive(NODE, request);
     }
 
-    private static PeerFiles files(PeerCalls calls) {
+    private static PeerFileTransfer files(PeerCalls calls) {
         Inline inline = new Inline();
-        return new PeerFiles(calls, inline, inline);
+        return new PeerFileTransfer(calls, inline, inline);
     }
 
     /// Runs work on the caller's thread, with a clock that stands still.

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.question.Question;
+import io.mainstay.kernel.question.RpcMethod;
 
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -134,7 +134,7 @@ class GoldenBytesTest {
     void everyCallBetweenNodesIsInTheCatalog() throws Exception {
         List<String> names = formats().stream().map(Format::name).toList();
         assertThat(names).doesNotHaveDuplicates();
-        for (Field number : Question.Numbers.class.getFields()) {
+        for (Field number : RpcMethod.Numbers.class.getFields()) {
             assertThat(names)
                     .as("the formats of PeerCatalog, for %s", number.getName())
                     .contains(PeerCatalog.request(number.getInt(null)));

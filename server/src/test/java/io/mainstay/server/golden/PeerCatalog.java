@@ -8,7 +8,7 @@ import io.mainstay.kernel.group.RaftFormats;
 import io.mainstay.kernel.group.SnapshotTransferFormats;
 import io.mainstay.kernel.peer.LinkFormats;
 import io.mainstay.kernel.peer.PeerFileFormats;
-import io.mainstay.kernel.question.Question;
+import io.mainstay.kernel.question.RpcMethod;
 import io.mainstay.messaging.queue.remote.SessionFormats;
 import io.mainstay.server.MainSources;
 import io.mainstay.server.backup.BackupFormats;
@@ -47,17 +47,17 @@ final class PeerCatalog {
             fields.addAll(List.of(type.getDeclaredFields()));
         }
         for (Field field : fields) {
-            if (Modifier.isStatic(field.getModifiers()) && field.getType() == Question.class) {
+            if (Modifier.isStatic(field.getModifiers()) && field.getType() == RpcMethod.class) {
                 field.setAccessible(true);
-                Question<?, ?> call = (Question<?, ?>) field.get(null);
+                RpcMethod<?, ?> call = (RpcMethod<?, ?>) field.get(null);
                 Type[] types =
                         ((ParameterizedType) field.getGenericType()).getActualTypeArguments();
-                all.add(format(request(call.number()), types[0], call.question()));
+                all.add(format(request(call.number()), types[0], call.requestCodec()));
                 all.add(
                         format(
                                 "peer/call-" + call.number() + "-response",
                                 types[1],
-                                call.answer()));
+                                call.responseCodec()));
             }
         }
         return all;
@@ -67,7 +67,7 @@ final class PeerCatalog {
         return "peer/call-" + number + "-request";
     }
 
-    private static <T> Format<T> format(String name, Type type, Question.Form<T> form) {
+    private static <T> Format<T> format(String name, Type type, RpcMethod.Codec<T> form) {
         return Format.generic(name, type, form::write, form::read);
     }
 }

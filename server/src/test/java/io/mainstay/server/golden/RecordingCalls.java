@@ -39,6 +39,6 @@ public final class RecordingCalls implements PeerCalls {
 
     /// Sends a request from `node` to the registered handler, and returns its response.
     public ByteBuffer receive(int node, ByteBuffer request) {
-        return handler.called(node, request).toCompletableFuture().join();
+        return handler.onCall(node, request).toCompletableFuture().join();
     }
 }

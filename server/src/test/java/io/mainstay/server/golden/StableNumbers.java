@@ -1,7 +1,7 @@
 package io.mainstay.server.golden;
 
 import io.mainstay.kernel.group.RaftFormats;
-import io.mainstay.kernel.question.Question;
+import io.mainstay.kernel.question.RpcMethod;
 import io.mainstay.server.MainSources;
 
 import java.io.IOException;
@@ -40,8 +40,8 @@ final class StableNumbers {
                 }
             }
         }
-        for (Field call : Question.Numbers.class.getFields()) {
-            lines.add(line(Question.Numbers.class, call.get(null), call.getName()));
+        for (Field call : RpcMethod.Numbers.class.getFields()) {
+            lines.add(line(RpcMethod.Numbers.class, call.get(null), call.getName()));
         }
         for (Class<?> type : RaftFormats.WITH_KINDS) {
             for (Field kind : type.getDeclaredFields()) {

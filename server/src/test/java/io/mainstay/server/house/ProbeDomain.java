@@ -6,7 +6,7 @@ import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 
@@ -65,10 +65,10 @@ final class ProbeDomain implements Domain {
         // Nothing runs.
     }
 
-    private static final class NoReply implements CommandBatcher.Unanswered<Long> {
+    private static final class NoReply implements CommandBatcher.FailureReplyFactory<Long> {
 
         @Override
-        public Long refused(Outcome.Refused refused) {
+        public Long rejected(ProposalOutcome.Rejected refused) {
             return -1L;
         }
 

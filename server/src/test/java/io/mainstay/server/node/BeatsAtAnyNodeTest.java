@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mainstay.kernel.cluster.Address;
+import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.domain.Domain;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.Instance;
 import io.mainstay.registry.api.InstanceKey;
@@ -68,8 +68,8 @@ class BeatsAtAnyNodeTest {
                 .forEach(port -> all.put(port.id() + ".enabled", "false"));
         Core core = Core.open(ConfigLoader.load(null, all, Map.of()));
         nodes.add(core);
-        core.domains().forEach(Domain::opened);
-        core.cluster().started(Map.of());
+        core.domains().forEach(Domain::onListening);
+        core.cluster().onStarted(Map.of());
         return core;
     }
 
@@ -135,8 +135,8 @@ class BeatsAtAnyNodeTest {
     @Test
     void whoBeatsAtOneNodeLivesInAllAndOutlivesAnother() throws Exception {
         Core one = start("one", Map.of());
-        assumeThat(one.services().find(Questions.class)).isPresent();
-        String own = new Address("", 0).full("127.0.0.1");
+        assumeThat(one.services().find(PeerRpc.class)).isPresent();
+        String own = new AdvertisedPeerAddress("", 0).withDefaultPort("127.0.0.1");
         for (String name : new String[] {"two", "three"}) {
             String token = one.cluster().invite(own).get(60, TimeUnit.SECONDS);
             start(name, Map.of("cluster.join", own, "cluster.token", token));

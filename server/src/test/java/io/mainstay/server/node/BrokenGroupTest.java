@@ -14,7 +14,7 @@ import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.server.backup.BackupMaker;
 
@@ -55,11 +55,11 @@ class BrokenGroupTest {
 
     /// Commits a command of a kind that the machine does not have.
     private static void poison(Core core, int group, MachineId machine) throws Exception {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        CompletableFuture<ProposalOutcome> outcome = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, outcome::complete);
         proposal.add(machine, FormatLevel.FIRST, ByteBuffer.wrap(new byte[] {127}));
         core.groups().group(group).propose(proposal);
-        assertThat(outcome.get()).isInstanceOf(Outcome.Unknown.class);
+        assertThat(outcome.get()).isInstanceOf(ProposalOutcome.Unknown.class);
     }
 
     @Test
@@ -75,7 +75,7 @@ class BrokenGroupTest {
             assertThat(creates(core, 2, "/before/after", 0)).isTrue();
             assertThat(creates(core, 1, "/rejected", 0)).isFalse();
             assertThat(tree(core, 1).hasFailed()).isTrue();
-            assertThat(core.groups().group(GroupKind.QUEUES.id(1)).staysFenced()).isTrue();
+            assertThat(core.groups().group(GroupKind.QUEUES.id(1)).isPermanentlyFenced()).isTrue();
             assertThat(core.isReady()).isFalse();
         }
     }

@@ -3,7 +3,7 @@ package io.mainstay.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.cluster.Impairment;
-import io.mainstay.kernel.cluster.Member;
+import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.group.GroupKind;
 
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,7 @@ class CopiesPlanTest {
     private static final long GIB = 1L << 30;
 
     private final TreeMap<Integer, Room> rooms = new TreeMap<>();
-    private final List<Member> members = new ArrayList<>();
+    private final List<ClusterMember> members = new ArrayList<>();
 
     /// Five nodes with a disk of equal size, whose journals have 10 GiB.
     CopiesPlanTest() {
@@ -38,7 +38,7 @@ class CopiesPlanTest {
     private void member(int node, String zone, Map<String, String> words) {
         members.removeIf(member -> member.node() == node);
         members.add(
-                new Member(node, "n" + node, "d" + node, "", new TreeMap<>(words), zone, "", 1));
+                new ClusterMember(node, "n" + node, "d" + node, "", new TreeMap<>(words), zone, "", 1));
     }
 
     /// All nodes answer but `away`, and all of `voters` have what queues hold.

@@ -1,6 +1,6 @@
 package io.mainstay.server.node;
 
-import io.mainstay.kernel.cluster.Address;
+import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
@@ -38,7 +38,7 @@ final class Cores implements AutoCloseable {
 
     /// Starts a node that joins the cluster of another one.
     Core join(String name, Core member) throws Exception {
-        String own = new Address("", 0).full("127.0.0.1");
+        String own = new AdvertisedPeerAddress("", 0).withDefaultPort("127.0.0.1");
         String token = member.cluster().invite(own).get(60, TimeUnit.SECONDS);
         return start(
                 name, Map.of("cluster.join", member.cluster().address(), "cluster.token", token));
@@ -73,8 +73,8 @@ final class Cores implements AutoCloseable {
                 .forEach(port -> all.put(port.id() + ".enabled", "false"));
         Core core = Core.open(ConfigLoader.load(known, null, all, Map.of()));
         nodes.put(name, core);
-        core.domains().forEach(Domain::opened);
-        core.cluster().started(Map.of());
+        core.domains().forEach(Domain::onListening);
+        core.cluster().onStarted(Map.of());
         return core;
     }
 

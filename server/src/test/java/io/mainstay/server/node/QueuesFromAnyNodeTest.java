@@ -3,7 +3,7 @@ package io.mainstay.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.NodeServices;
-import io.mainstay.kernel.cluster.Address;
+import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.FarReplies;
@@ -67,8 +67,8 @@ class QueuesFromAnyNodeTest {
         NodeServices services = new NodeServices();
         Core core = Core.open(ConfigLoader.load(null, all, Map.of()), services);
         nodes.put(name, core);
-        core.domains().forEach(Domain::opened);
-        core.cluster().started(Map.of());
+        core.domains().forEach(Domain::onListening);
+        core.cluster().onStarted(Map.of());
         return core;
     }
 
@@ -151,7 +151,7 @@ class QueuesFromAnyNodeTest {
     @Test
     void whatIsPublishedAtOneNodeIsTakenAtAnother() throws Exception {
         Core one = start("one", Map.of());
-        String own = new Address("", 0).full("127.0.0.1");
+        String own = new AdvertisedPeerAddress("", 0).withDefaultPort("127.0.0.1");
         for (String name : new String[] {"two", "three"}) {
             String token = one.cluster().invite(own).get(60, TimeUnit.SECONDS);
             start(name, Map.of("cluster.join", own, "cluster.token", token));

@@ -3,8 +3,8 @@ package io.mainstay.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mainstay.kernel.cluster.Cluster;
-import io.mainstay.kernel.cluster.Member;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.messaging.api.ComposedMessage;
@@ -188,16 +188,16 @@ class ReplicasTest {
     private void move(String from, String to, Integer... voters) throws Exception {
         Core giving = cores.all().get(from);
         int groups = giving.groups().hosted(GroupKind.QUEUES).size();
-        Cluster cluster = giving.cluster();
-        cluster.copies(giving.groups().nodeId(), Member.Copies.ELSEWHERE).get(60, TimeUnit.SECONDS);
-        cluster.copies(cores.all().get(to).groups().nodeId(), Member.Copies.WANTED)
+        ClusterManager cluster = giving.cluster();
+        cluster.setReplicaPreference(giving.groups().nodeId(), ClusterMember.ReplicaPreference.ELSEWHERE).get(60, TimeUnit.SECONDS);
+        cluster.setReplicaPreference(cores.all().get(to).groups().nodeId(), ClusterMember.ReplicaPreference.WANTED)
                 .get(60, TimeUnit.SECONDS);
-        assertThat(giving.groups().giveQueues()).as("nobody has them yet").isFalse();
-        cores.all().get(to).groups().takeQueues(groups);
+        assertThat(giving.groups().removeDataReplicas()).as("nobody has them yet").isFalse();
+        cores.all().get(to).groups().addDataReplicas(groups);
         Core taking = restart(to);
         assertThat(taking.groups().hosted(GroupKind.QUEUES)).hasSize(groups);
         await().atMost(LONG).until(() -> vote(taking, voters) && vote(giving, voters));
-        await().atMost(LONG).until(() -> giving.groups().giveQueues());
+        await().atMost(LONG).until(() -> giving.groups().removeDataReplicas());
         assertThat(restart(from).groups().hosted(GroupKind.QUEUES)).isEmpty();
     }
 

@@ -86,7 +86,7 @@ class ThreeNodesTest {
 
     private static boolean allVote(Core node) {
         return node.groups().hosted().stream()
-                .filter(group -> !group.info().kind().isOfOneNode())
+                .filter(group -> !group.info().kind().isNodeLocal())
                 .filter(group -> group.info().kind() != GroupKind.QUEUES)
                 .map(RaftGroup::status)
                 .allMatch(group -> group.voters().size() == 3);

@@ -21,9 +21,9 @@ import io.mainstay.access.view.AccessView;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.Unanswered;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
@@ -457,10 +457,10 @@ public final class AccessService implements Access {
                 AccessCommandCodec.VERSION, AccessCommandCodec.encode(command), freeing, done);
     }
 
-    private static final class NoReply implements Unanswered<AccessOutcome> {
+    private static final class NoReply implements FailureReplyFactory<AccessOutcome> {
 
         @Override
-        public AccessOutcome refused(Outcome.Refused refused) {
+        public AccessOutcome rejected(ProposalOutcome.Rejected refused) {
             return new Refused(Reason.UNAVAILABLE, refused.reason() + ": " + refused.message());
         }
 

@@ -168,7 +168,7 @@ public final class CoordinationCommandCodec {
     }
 
     public static CoordinationCommand decode(int level, ByteBuffer command) {
-        FormatLevel.read(level);
+        FormatLevel.requireSupported(level);
         FieldReader in = new FieldReader(command);
         int kind = (int) in.number();
         return switch (kind) {

@@ -15,7 +15,7 @@ import io.mainstay.coordination.api.TreeNodes;
 import io.mainstay.coordination.api.TreeNodes.TreeNode;
 import io.mainstay.coordination.api.TreeQuorums;
 import io.mainstay.coordination.api.Trees;
-import io.mainstay.kernel.cluster.Cluster;
+import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -23,8 +23,8 @@ import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.question.QuestionLink;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcTransport;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.platform.Threads;
 
 import org.jspecify.annotations.Nullable;
@@ -150,10 +150,10 @@ public final class CoordinationDomain implements Domain {
                         values.intValue(MAX_REQUEST),
                         own.sessions(),
                         values.intValue(CONTAINER_SWEEP));
-        Questions questions =
+        PeerRpc questions =
                 context.services()
-                        .find(Questions.class)
-                        .orElseGet(() -> new Questions(QuestionLink.ALONE));
+                        .find(PeerRpc.class)
+                        .orElseGet(() -> new PeerRpc(RpcTransport.STANDALONE));
         TreeMemoryLimit memory = new TreeMemoryLimit(maxTreeBytes(), this::treeBytes);
         for (Tree tree : trees.values()) {
             tree.start(
@@ -219,7 +219,7 @@ public final class CoordinationDomain implements Domain {
     private SortedMap<Integer, TreeNode> nodes() {
         SortedMap<Integer, TreeNode> nodes = new TreeMap<>();
         context.services()
-                .find(Cluster.class)
+                .find(ClusterManager.class)
                 .ifPresent(
                         cluster ->
                                 cluster.members()
@@ -230,7 +230,7 @@ public final class CoordinationDomain implements Domain {
                                                                 number,
                                                                 new TreeNode(
                                                                         member.address(),
-                                                                        member.heads()))));
+                                                                        member.listeners()))));
         return nodes;
     }
 
@@ -249,7 +249,7 @@ public final class CoordinationDomain implements Domain {
     }
 
     @Override
-    public void measure(MetricRegistry meters) {
+    public void registerMetrics(MetricRegistry meters) {
         meters.gauge(
                 Metric.of("mainstay.coordination.znodes", "znodes of all trees"),
                 () -> sum(tree -> tree.watches.tree().count()));

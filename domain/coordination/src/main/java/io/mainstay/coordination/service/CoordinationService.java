@@ -33,7 +33,7 @@ import io.mainstay.coordination.watch.Watches;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
 
@@ -103,7 +103,7 @@ public final class CoordinationService implements Coordination {
             CoordinationMachine machine,
             Watches watches,
             RaftGroup group,
-            Questions questions,
+            PeerRpc questions,
             int tree,
             CoordinationLimits limits,
             TreeMemoryLimit memory) {
@@ -207,7 +207,7 @@ public final class CoordinationService implements Coordination {
 
     /// Of the leader alone.
     private void decide(CoordinationCommand command, Consumer<Object> done) {
-        commands.decide(
+        commands.proposeFreeing(
                 CoordinationCommandCodec.levelOf(command),
                 CoordinationCommandCodec.encode(command),
                 done);
@@ -436,7 +436,7 @@ public final class CoordinationService implements Coordination {
         return new SessionWriter() {
             @Override
             public boolean hasRoom(int bytes, Runnable later) {
-                return commands.hasRoom(later) && largeWrites.hasRoom(bytes, later);
+                return commands.hasCapacity(later) && largeWrites.hasRoom(bytes, later);
             }
 
             @Override
@@ -483,12 +483,12 @@ public final class CoordinationService implements Coordination {
 
     @Override
     public boolean isServing() {
-        return group.hearsLeader();
+        return group.hasLiveLeader();
     }
 
     @Override
     public boolean hasFailed() {
-        return group.staysFenced();
+        return group.isPermanentlyFenced();
     }
 
     @Override
@@ -501,7 +501,7 @@ public final class CoordinationService implements Coordination {
 
     @Override
     public void changesInTurns(Executor endOfTurn) {
-        group.proposeInTurns(endOfTurn);
+        group.enableInlineCommit(endOfTurn);
     }
 
     @Override

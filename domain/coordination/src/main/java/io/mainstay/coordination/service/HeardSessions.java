@@ -1,6 +1,6 @@
 package io.mainstay.coordination.service;
 
-import io.mainstay.kernel.question.Question;
+import io.mainstay.kernel.question.RpcMethod;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,8 +14,8 @@ record HeardSessions(boolean sure, List<Long> ended) {
 
     static final HeardSessions UNSURE = new HeardSessions(false, List.of());
 
-    private static final Question.Form<List<Long>> SESSIONS =
-            new Question.Form<>() {
+    private static final RpcMethod.Codec<List<Long>> SESSIONS =
+            new RpcMethod.Codec<>() {
                 @Override
                 public ByteBuffer write(List<Long> sessions) {
                     ByteBuffer bytes = ByteBuffer.allocate(sessions.size() * Long.BYTES);
@@ -34,8 +34,8 @@ record HeardSessions(boolean sure, List<Long> ended) {
             };
 
     /// The answer has a byte, 1 if it is sure, and the sessions that are over. Older nodes answer with nothing at all.
-    private static final Question.Form<HeardSessions> ANSWER =
-            new Question.Form<>() {
+    private static final RpcMethod.Codec<HeardSessions> ANSWER =
+            new RpcMethod.Codec<>() {
                 @Override
                 public ByteBuffer write(HeardSessions said) {
                     return ByteBuffer.allocate(1 + said.ended.size() * Long.BYTES)
@@ -58,8 +58,8 @@ record HeardSessions(boolean sure, List<Long> ended) {
     /// What is not told is heard again soon: clients say something three times in the time of their session.
     ///
     /// @param tree its number
-    static Question<List<Long>, HeardSessions> question(int tree) {
-        return new Question<>(
-                Question.Numbers.COORDINATION_HEARD + tree - 1, PATIENCE_MS, SESSIONS, ANSWER);
+    static RpcMethod<List<Long>, HeardSessions> question(int tree) {
+        return new RpcMethod<>(
+                RpcMethod.Numbers.COORDINATION_HEARTBEATS + tree - 1, PATIENCE_MS, SESSIONS, ANSWER);
     }
 }

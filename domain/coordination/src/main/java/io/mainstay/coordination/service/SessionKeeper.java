@@ -3,8 +3,8 @@ package io.mainstay.coordination.service;
 import io.mainstay.coordination.api.SessionView;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.question.Question;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.platform.Clock;
 
 import org.slf4j.Logger;
@@ -39,8 +39,8 @@ final class SessionKeeper {
     private final Clock time;
     private final CoordinationMachine machine;
     private final RaftGroup group;
-    private final Questions questions;
-    private final Question<List<Long>, HeardSessions> heardHere;
+    private final PeerRpc questions;
+    private final RpcMethod<List<Long>, HeardSessions> heardHere;
     private final Ender ender;
     private final SessionClock clock = new SessionClock();
     private final ConcurrentLinkedQueue<Beat> beats = new ConcurrentLinkedQueue<>();
@@ -68,8 +68,8 @@ final class SessionKeeper {
             Clock time,
             CoordinationMachine machine,
             RaftGroup group,
-            Questions questions,
-            Question<List<Long>, HeardSessions> heardHere,
+            PeerRpc questions,
+            RpcMethod<List<Long>, HeardSessions> heardHere,
             Ender ender) {
         this.time = time;
         this.machine = machine;
@@ -81,12 +81,12 @@ final class SessionKeeper {
         group.addListener(
                 new RaftGroup.LeadershipListener() {
                     @Override
-                    public void gained(int term) {
+                    public void onLeadershipGained(int term) {
                         leadingTerm = term;
                     }
 
                     @Override
-                    public void lost(int term) {
+                    public void onLeadershipLost(int term) {
                         leadingTerm = -1;
                     }
                 });
@@ -176,7 +176,7 @@ final class SessionKeeper {
             again(here);
             return;
         }
-        questions.ask(leader, heardHere, List.copyOf(sessions), said -> told(here, said));
+        questions.call(leader, heardHere, List.copyOf(sessions), said -> told(here, said));
     }
 
     private void told(List<Beat> here, Optional<HeardSessions> said) {

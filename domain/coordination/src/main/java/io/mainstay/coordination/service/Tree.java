@@ -4,7 +4,7 @@ import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.watch.Watches;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.platform.Platform;
 
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ final class Tree {
     void start(
             Platform platform,
             RaftGroup group,
-            Questions questions,
+            PeerRpc questions,
             CoordinationLimits limits,
             TreeMemoryLimit memory) {
         service =

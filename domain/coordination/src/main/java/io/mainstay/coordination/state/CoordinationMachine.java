@@ -104,7 +104,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     /// The end of a session is not: it may have any number of znodes.
     @Override
-    public boolean isQuick(ByteBuffer command) {
+    public boolean isCheapToApply(ByteBuffer command) {
         return CoordinationCommandCodec.isWrite(command);
     }
 
@@ -485,11 +485,11 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     @Override
     public void snapshot(SnapshotSink sink) {
-        frozen().snapshot(sink);
+        frozenState().snapshot(sink);
     }
 
     @Override
-    public Frozen frozen() {
+    public FrozenState frozenState() {
         return TreeSnapshot.frozen(tree, sessions.values(), locks, filters);
     }
 

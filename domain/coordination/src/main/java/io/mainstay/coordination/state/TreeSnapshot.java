@@ -10,7 +10,7 @@ import io.mainstay.coordination.tree.TreeCursor;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodePath;
 import io.mainstay.coordination.tree.ZnodeTree;
-import io.mainstay.kernel.group.StateMachine.Frozen;
+import io.mainstay.kernel.group.StateMachine.FrozenState;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 
 import java.nio.ByteBuffer;
@@ -39,7 +39,7 @@ final class TreeSnapshot {
     private TreeSnapshot() {}
 
     /// What of a state may change after this moment is written now: sessions and locks are few beside the tree.
-    static Frozen frozen(
+    static FrozenState frozen(
             ZnodeTree tree,
             Collection<SessionState> sessions,
             LockTable locks,

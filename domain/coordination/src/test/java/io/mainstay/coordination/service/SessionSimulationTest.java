@@ -9,9 +9,9 @@ import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.Workload;
+import io.mainstay.kernel.group.SimWorkload;
 
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +29,7 @@ class SessionSimulationTest {
     @Test
     void noSessionEndsBeforeItsClientMayKnow() {
         Sessions sum = new Sessions();
-        Simulations.run(
+        SimulationRunner.run(
                 "domain/coordination SessionSimulationTest#noSessionEndsBeforeItsClientMayKnow",
                 5,
                 3,
@@ -41,7 +41,7 @@ class SessionSimulationTest {
     @Test
     void aNewLeaderEndsNobodysSession() {
         Sessions sum = new Sessions();
-        Simulations.run(
+        SimulationRunner.run(
                 "domain/coordination SessionSimulationTest#aNewLeaderEndsNobodysSession",
                 3,
                 3,
@@ -50,7 +50,7 @@ class SessionSimulationTest {
         assertThat(sum.expired).isZero();
     }
 
-    private static final class Sessions implements Workload {
+    private static final class Sessions implements SimWorkload {
 
         private final Sessions sum;
         private final TreeMap<Integer, SimulatedTree> trees = new TreeMap<>();
@@ -73,7 +73,7 @@ class SessionSimulationTest {
         }
 
         @Override
-        public void started(SimHost host) {
+        public void onNodeStarted(SimHost host) {
             trees.values().forEach(tree -> tree.started(host));
             if (clients.isEmpty()) {
                 for (SimulatedTree tree : trees.values()) {
@@ -82,7 +82,7 @@ class SessionSimulationTest {
                         those.add(new SimulatedClient(tree, those, host.random()));
                     }
                     clients.addAll(those);
-                    those.forEach(client -> client.step(host.nanos(), host::outside));
+                    those.forEach(client -> client.step(host.nanos(), host::scheduleExternal));
                 }
             }
         }
@@ -106,12 +106,12 @@ class SessionSimulationTest {
         }
 
         @Override
-        public void healed() {
+        public void onHealed() {
             answersBefore = answers();
         }
 
         @Override
-        public boolean settled() {
+        public boolean isSettled() {
             if (answers() < answersBefore + 20 * clients.size()) {
                 return false;
             }
@@ -124,7 +124,7 @@ class SessionSimulationTest {
         }
 
         @Override
-        public String unsettled() {
+        public String describePendingWork() {
             return "%d answers".formatted(answers() - answersBefore);
         }
     }

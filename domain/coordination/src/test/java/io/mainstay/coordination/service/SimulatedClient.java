@@ -72,7 +72,7 @@ final class SimulatedClient {
 
     /// `now` is when it happens.
     void step(long now, BiConsumer<Long, Runnable> later) {
-        if (at != null && !at.host.lives() || session != null && now - sure > SILENCE) {
+        if (at != null && !at.host.isAlive() || session != null && now - sure > SILENCE) {
             leave(now);
         }
         if (at == null) {
@@ -102,12 +102,12 @@ final class SimulatedClient {
     /// Asks a node; its answer may be lost on the way back, or come to nobody.
     private <T> void ask(Node node, Consumer<Consumer<T>> question, Consumer<T> answer) {
         int asked = attempt;
-        node.host.in(
+        node.host.schedule(
                 random.nextLong(2 * MS),
                 () ->
                         question.accept(
                                 said ->
-                                        node.host.outside(
+                                        node.host.scheduleExternal(
                                                 random.nextLong(2 * MS),
                                                 () -> {
                                                     if (asked == attempt) {

@@ -6,8 +6,8 @@ import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.watch.Watches;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.question.Questions;
-import io.mainstay.kernel.question.SimulatedLinks;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.question.SimulatedRpcNetwork;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ final class SimulatedTree {
 
     private final int group;
     private final TreeMap<Integer, Node> nodes = new TreeMap<>();
-    private final SimulatedLinks links = new SimulatedLinks();
+    private final SimulatedRpcNetwork links = new SimulatedRpcNetwork();
 
     /// When the first node showed that a session is over.
     private final Map<Long, Long> ends = new HashMap<>();
@@ -65,7 +65,7 @@ final class SimulatedTree {
                             machine,
                             watches,
                             host.group(group),
-                            new Questions(links.link(host)),
+                            new PeerRpc(links.link(host)),
                             1,
                             new CoordinationLimits(100, SESSION_MS, 1 << 20, 1_000, 60_000),
                             new TreeMemoryLimit(Long.MAX_VALUE, () -> 0));
@@ -87,7 +87,7 @@ final class SimulatedTree {
     }
 
     List<Node> living() {
-        return nodes.values().stream().filter(node -> node.host.lives()).toList();
+        return nodes.values().stream().filter(node -> node.host.isAlive()).toList();
     }
 
     /// A client was promised that its session lives for its whole time after `asked`.

@@ -15,7 +15,7 @@ import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.Identity;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodeTree;
-import io.mainstay.kernel.group.StateMachine.Frozen;
+import io.mainstay.kernel.group.StateMachine.FrozenState;
 
 import org.junit.jupiter.api.Test;
 
@@ -251,7 +251,7 @@ class CoordinationMachineTest {
     void aStateThatWasHandedOverStaysAsItWas() {
         ann.create("/a", CreateMode.EPHEMERAL);
         ByteBuffer then = snapshot(machine);
-        Frozen frozen = machine.frozen();
+        FrozenState frozen = machine.frozenState();
         ann.create("/b", CreateMode.PERSISTENT);
         new Client(machine);
         Client.apply(machine, 0, new CoordinationCommand.CloseSession(ann.session.session(), 1));
@@ -259,10 +259,10 @@ class CoordinationMachineTest {
     }
 
     private static ByteBuffer snapshot(CoordinationMachine machine) {
-        return snapshot((Frozen) machine::snapshot);
+        return snapshot((FrozenState) machine::snapshot);
     }
 
-    private static ByteBuffer snapshot(Frozen state) {
+    private static ByteBuffer snapshot(FrozenState state) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         state.snapshot(
                 bytes -> {

@@ -11,9 +11,9 @@ import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.Workload;
+import io.mainstay.kernel.group.SimWorkload;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,13 +28,13 @@ class CoordinationSimulationTest {
 
     @Test
     void threeMembersAgreeUnderEveryFault() {
-        Simulations.run(
+        SimulationRunner.run(
                 "domain/coordination CoordinationSimulationTest#threeMembersAgreeUnderEveryFault",
                 3,
                 Clients::new);
     }
 
-    private static final class Clients implements Workload {
+    private static final class Clients implements SimWorkload {
 
         /// Sessions are named by their zxid, and about as many were given as there were commands.
         private static final int ZXIDS = 400;

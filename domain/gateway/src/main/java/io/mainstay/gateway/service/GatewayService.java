@@ -20,9 +20,9 @@ import io.mainstay.gateway.route.Router;
 import io.mainstay.gateway.route.RouterBuilder;
 import io.mainstay.gateway.state.GatewayMachine;
 import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.Unanswered;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.platform.Threads;
 
@@ -255,10 +255,10 @@ public final class GatewayService implements Gateway {
                 });
     }
 
-    private static final class NoReply implements Unanswered<GatewayOutcome> {
+    private static final class NoReply implements FailureReplyFactory<GatewayOutcome> {
 
         @Override
-        public GatewayOutcome refused(Outcome.Refused refused) {
+        public GatewayOutcome rejected(ProposalOutcome.Rejected refused) {
             return Refused.of(Reason.UNAVAILABLE, refused.reason() + ": " + refused.message());
         }
 

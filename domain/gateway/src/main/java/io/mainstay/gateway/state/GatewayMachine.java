@@ -49,7 +49,7 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
 
     @Override
     public GatewayCommand decode(int version, ByteBuffer command) {
-        FormatLevel.read(version);
+        FormatLevel.requireSupported(version);
         return GatewayCommandCodec.decode(command);
     }
 
@@ -125,7 +125,7 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        FormatLevel.read(version);
+        FormatLevel.requireSupported(version);
         versions.clear();
         versions.addAll(GatewaySnapshot.decode(section));
         Check.that(!versions.isEmpty(), "a snapshot without a version of the routes");

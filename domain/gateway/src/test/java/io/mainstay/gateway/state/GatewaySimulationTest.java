@@ -8,9 +8,9 @@ import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.Workload;
+import io.mainstay.kernel.group.SimWorkload;
 
 import org.junit.jupiter.api.Test;
 
@@ -25,13 +25,13 @@ class GatewaySimulationTest {
 
     @Test
     void threeMembersAgreeUnderEveryFault() {
-        Simulations.run(
+        SimulationRunner.run(
                 "domain/gateway GatewaySimulationTest#threeMembersAgreeUnderEveryFault",
                 3,
                 Changes::new);
     }
 
-    private static final class Changes implements Workload {
+    private static final class Changes implements SimWorkload {
 
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {

@@ -26,7 +26,7 @@ public record AclCommand(List<Acl> added, List<Acl> removed) {
     }
 
     public static AclCommand decode(int version, ByteBuffer bytes) {
-        FormatLevel.read(version);
+        FormatLevel.requireSupported(version);
         FieldReader in = new FieldReader(bytes);
         return new AclCommand(read(in), read(in));
     }

@@ -49,7 +49,7 @@ public record ConsumerCommand(
     }
 
     public static ConsumerCommand decode(int version, ByteBuffer bytes) {
-        FormatLevel.read(version);
+        FormatLevel.requireSupported(version);
         FieldReader in = new FieldReader(bytes);
         int partition = (int) in.number();
         long base = in.number();

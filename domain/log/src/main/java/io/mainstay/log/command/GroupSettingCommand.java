@@ -30,7 +30,7 @@ public record GroupSettingCommand(String group, Map<String, @Nullable String> ch
     }
 
     public static GroupSettingCommand decode(int version, ByteBuffer bytes) {
-        FormatLevel.read(version);
+        FormatLevel.requireSupported(version);
         return read(new FieldReader(bytes));
     }
 

@@ -159,7 +159,7 @@ public final class LogCommandCodec {
 
     /// @param address of the first byte of `in`
     public static LogCommand decode(int version, ByteBuffer in, long address) {
-        FormatLevel.read(version);
+        FormatLevel.requireSupported(version);
         ByteBuffer rest = in.duplicate();
         byte kind = rest.get();
         long partition = rest.getLong();

@@ -30,7 +30,7 @@ public record QuotaCommand(List<Change> changes) {
     }
 
     public static QuotaCommand decode(int version, ByteBuffer bytes) {
-        FormatLevel.read(version);
+        FormatLevel.requireSupported(version);
         return new QuotaCommand(read(new FieldReader(bytes)));
     }
 

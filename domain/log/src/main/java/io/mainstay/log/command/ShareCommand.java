@@ -63,7 +63,7 @@ public record ShareCommand(Kind kind, ShareKey key, int leaderEpoch, ShareProgre
     }
 
     public static ShareCommand decode(int version, ByteBuffer bytes) {
-        FormatLevel.read(version);
+        FormatLevel.requireSupported(version);
         FieldReader in = new FieldReader(bytes);
         return read(NumberedEnum.of(Kind.class, in.number()), in);
     }

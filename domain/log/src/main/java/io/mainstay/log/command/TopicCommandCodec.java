@@ -114,7 +114,7 @@ public final class TopicCommandCodec {
     }
 
     public static TopicCommand decode(int version, ByteBuffer bytes) {
-        FormatLevel.read(version);
+        FormatLevel.requireSupported(version);
         FieldReader in = new FieldReader(bytes);
         UUID id = new UUID(in.number(), in.number());
         int kind = (int) in.number();

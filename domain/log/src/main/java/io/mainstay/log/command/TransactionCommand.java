@@ -109,7 +109,7 @@ public sealed interface TransactionCommand {
     }
 
     static TransactionCommand decode(int version, ByteBuffer bytes) {
-        FormatLevel.read(version);
+        FormatLevel.requireSupported(version);
         FieldReader in = new FieldReader(bytes);
         int kind = (int) in.number();
         String name = in.text();

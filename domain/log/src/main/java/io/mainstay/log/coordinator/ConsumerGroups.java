@@ -1,7 +1,7 @@
 package io.mainstay.log.coordinator;
 
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.log.api.Groups;
 import io.mainstay.log.api.LogPosition;
 import io.mainstay.log.api.Logs;
@@ -97,13 +97,13 @@ public final class ConsumerGroups implements AutoCloseable {
         }
 
         @Override
-        public void gained(int newTerm) {
+        public void onLeadershipGained(int newTerm) {
             term = newTerm;
             events.execute(ConsumerGroups.this::elect);
         }
 
         @Override
-        public void lost(int oldTerm) {
+        public void onLeadershipLost(int oldTerm) {
             term = NOT_LED;
             events.execute(ConsumerGroups.this::elect);
         }
@@ -120,7 +120,7 @@ public final class ConsumerGroups implements AutoCloseable {
             Logs logs,
             TransactionLog transactions,
             ShareTable shares,
-            @Nullable Questions questions) {
+            @Nullable PeerRpc questions) {
         this.logs = logs;
         this.transactions = transactions;
         this.places = new Places(logs, TOPIC, PARTITIONS);

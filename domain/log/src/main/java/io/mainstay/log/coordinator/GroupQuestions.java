@@ -2,7 +2,7 @@ package io.mainstay.log.coordinator;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.question.Question;
+import io.mainstay.kernel.question.RpcMethod;
 import io.mainstay.log.api.Groups.Details;
 import io.mainstay.log.api.Groups.Group;
 import io.mainstay.log.api.Groups.Member;
@@ -31,11 +31,11 @@ final class GroupQuestions {
     /// @param partition of consumer groups
     record End(int partition, Producer producer, boolean commit) {}
 
-    static final Question<Boolean, List<Group>> ALL =
-            new Question<>(
-                    Question.Numbers.LOG_GROUPS,
-                    Question.PATIENCE_MS,
-                    Question.TAKEN,
+    static final RpcMethod<Boolean, List<Group>> ALL =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.LOG_GROUPS,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    RpcMethod.ACK,
                     form(
                             (out, groups) -> {
                                 out.number(groups.size());
@@ -47,25 +47,25 @@ final class GroupQuestions {
                             },
                             in -> each(in, () -> new Group(in.text(), in.text(), in.text()))));
 
-    static final Question<String, Details> DETAILS =
-            new Question<>(
-                    Question.Numbers.LOG_GROUP,
-                    Question.PATIENCE_MS,
+    static final RpcMethod<String, Details> DETAILS =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.LOG_GROUP,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
                     form(FieldWriter::text, FieldReader::text),
                     form(GroupQuestions::write, GroupQuestions::details));
 
-    static final Question<Wish, Reset> RESET =
-            new Question<>(
-                    Question.Numbers.LOG_RESET,
-                    Question.PATIENCE_MS,
+    static final RpcMethod<Wish, Reset> RESET =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.LOG_RESET,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
                     form(GroupQuestions::write, GroupQuestions::wish),
                     form(GroupQuestions::write, GroupQuestions::reset));
 
     /// Answered when that is on the disk, or is not to be.
-    static final Question<End, Boolean> END =
-            new Question<>(
-                    Question.Numbers.LOG_END,
-                    Question.PATIENCE_MS,
+    static final RpcMethod<End, Boolean> END =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.LOG_END,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
                     form(
                             (out, end) ->
                                     out.number(end.partition)
@@ -79,9 +79,9 @@ final class GroupQuestions {
                                             in.flag())),
                     form(FieldWriter::flag, FieldReader::flag));
 
-    private static <T> Question.Form<T> form(
+    private static <T> RpcMethod.Codec<T> form(
             BiConsumer<FieldWriter, T> write, Function<FieldReader, T> read) {
-        return new Question.Form<>() {
+        return new RpcMethod.Codec<>() {
             @Override
             public ByteBuffer write(T value) {
                 FieldWriter out = new FieldWriter(USUAL_BYTES);

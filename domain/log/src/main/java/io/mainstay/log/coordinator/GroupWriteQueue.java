@@ -3,7 +3,7 @@ package io.mainstay.log.coordinator;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.log.command.ConsumerCommand;
@@ -185,22 +185,22 @@ final class GroupWriteQueue {
         }
     }
 
-    private void onOutcome(List<Write> writes, Outcome outcome) {
+    private void onOutcome(List<Write> writes, ProposalOutcome outcome) {
         inFlight.complete(null);
         if (closed) {
             return;
         }
         switch (outcome) {
-            case Outcome.Applied applied when !applied.replies().contains(false) ->
+            case ProposalOutcome.Applied applied when !applied.replies().contains(false) ->
                     onApplied(writes);
-            case Outcome.Applied _, Outcome.Accepted _ ->
+            case ProposalOutcome.Applied _, ProposalOutcome.Accepted _ ->
                     listener.onFailure("another coordinator has written to the partition", false);
-            case Outcome.Refused refused when refused.reason() == Outcome.Reason.OVERLOADED ->
+            case ProposalOutcome.Rejected refused when refused.reason() == ProposalOutcome.Reason.OVERLOADED ->
                     afterBackoff.execute(this::proposeNext);
-            case Outcome.Refused refused ->
+            case ProposalOutcome.Rejected refused ->
                     listener.onFailure(
-                            refused.message(), refused.reason() == Outcome.Reason.DISK_FULL);
-            case Outcome.Unknown unknown -> listener.onFailure(unknown.message(), false);
+                            refused.message(), refused.reason() == ProposalOutcome.Reason.DISK_FULL);
+            case ProposalOutcome.Unknown unknown -> listener.onFailure(unknown.message(), false);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.mainstay.log.coordinator;
 
-import io.mainstay.kernel.question.Question;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.log.api.Groups;
 import io.mainstay.log.api.TopicView;
 import io.mainstay.log.coordinator.GroupQuestions.End;
@@ -23,7 +23,7 @@ final class GroupsOfAll implements Groups {
 
     private static final int NOBODY = -1;
 
-    private final Questions questions;
+    private final PeerRpc questions;
     private final KnownGroups own;
     private final ToIntFunction<String> coordinator;
     private final Supplier<Set<Integer>> coordinators;
@@ -32,7 +32,7 @@ final class GroupsOfAll implements Groups {
     /// @param coordinator of a group by its name, or -1
     /// @param coordinators the nodes that coordinate groups, with -1 if a partition has no leader
     GroupsOfAll(
-            Questions questions,
+            PeerRpc questions,
             KnownGroups own,
             ToIntFunction<String> coordinator,
             Supplier<Set<Integer>> coordinators) {
@@ -66,24 +66,24 @@ final class GroupsOfAll implements Groups {
         return ask(node, GroupQuestions.END, end, false);
     }
 
-    private <Q, A> CompletableFuture<A> ask(int node, Question<Q, A> kind, Q asked, A otherwise) {
+    private <Q, A> CompletableFuture<A> ask(int node, RpcMethod<Q, A> kind, Q asked, A otherwise) {
         CompletableFuture<A> answer = new CompletableFuture<>();
-        questions.ask(node, kind, asked, said -> answer.complete(said.orElse(otherwise)));
+        questions.call(node, kind, asked, said -> answer.complete(said.orElse(otherwise)));
         return answer;
     }
 
     /// Whether the group is asked for here.
     private boolean isOwn(int node) {
-        return node == NOBODY || node == questions.link().self();
+        return node == NOBODY || node == questions.transport().self();
     }
 
     @Override
     public CompletableFuture<List<Group>> all() {
-        if (questions.link().others().isEmpty()) {
+        if (questions.transport().others().isEmpty()) {
             return own.all();
         }
         CompletableFuture<List<Group>> all = new CompletableFuture<>();
-        questions.askAll(
+        questions.callAll(
                 GroupQuestions.ALL,
                 true,
                 answers -> {
@@ -107,7 +107,7 @@ final class GroupsOfAll implements Groups {
 
     private CompletableFuture<Details> remoteDetails(int node, String name) {
         CompletableFuture<Optional<Details>> response = new CompletableFuture<>();
-        questions.ask(node, GroupQuestions.DETAILS, name, response::complete);
+        questions.call(node, GroupQuestions.DETAILS, name, response::complete);
         return response.thenApply(details -> details.orElseThrow(GroupsOfAll::unavailable));
     }
 

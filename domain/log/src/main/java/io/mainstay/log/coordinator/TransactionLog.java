@@ -1,7 +1,7 @@
 package io.mainstay.log.coordinator;
 
 import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.Unanswered;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
@@ -59,19 +59,19 @@ public final class TransactionLog {
         }
 
         @Override
-        public void gained(int term) {
+        public void onLeadershipGained(int term) {
             leads = true;
         }
 
         @Override
-        public void lost(int term) {
+        public void onLeadershipLost(int term) {
             leads = false;
         }
     }
 
-    private static final class NoReply implements Unanswered<Outcome> {
+    private static final class NoReply implements FailureReplyFactory<Outcome> {
         @Override
-        public Outcome refused(io.mainstay.kernel.group.Outcome.Refused refused) {
+        public Outcome rejected(io.mainstay.kernel.group.ProposalOutcome.Rejected refused) {
             return UNAVAILABLE;
         }
 
@@ -152,7 +152,7 @@ public final class TransactionLog {
                 (commands, reply) -> {
                     ByteBuffer bytes = TransactionCommand.encode(command);
                     if (command.endsTransaction()) {
-                        commands.decide(command.level(), bytes, reply);
+                        commands.proposeFreeing(command.level(), bytes, reply);
                     } else {
                         commands.propose(command.level(), bytes, reply);
                     }

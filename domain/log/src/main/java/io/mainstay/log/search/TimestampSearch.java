@@ -1,6 +1,6 @@
 package io.mainstay.log.search;
 
-import io.mainstay.kernel.group.Bodies;
+import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.log.api.Logs.TimedOffset;
 import io.mainstay.log.batch.RecordCursor;
 import io.mainstay.log.command.BatchHeader;
@@ -31,7 +31,7 @@ public final class TimestampSearch {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Supplier<@Nullable PartitionView> views;
-    private final Bodies bodies;
+    private final PayloadStore bodies;
     private final Executor worker;
     private final Clock clock;
     private final long startNanos;
@@ -50,7 +50,7 @@ public final class TimestampSearch {
     /// @param views the present state of the partition; `null` if it is gone
     /// @param worker may block
     public TimestampSearch(
-            Supplier<@Nullable PartitionView> views, Bodies bodies, Executor worker, Clock clock) {
+            Supplier<@Nullable PartitionView> views, PayloadStore bodies, Executor worker, Clock clock) {
         this.views = views;
         this.bodies = bodies;
         this.worker = worker;

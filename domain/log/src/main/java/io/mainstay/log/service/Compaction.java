@@ -142,7 +142,7 @@ final class Compaction {
 
         @Override
         public ByteBuffer read(BatchPlace place) throws IOException {
-            return group.group().bodies().read(place.address(), place.bytes());
+            return group.group().payloads().read(place.address(), place.bytes());
         }
 
         @Override

@@ -1,7 +1,7 @@
 package io.mainstay.log.service;
 
-import io.mainstay.kernel.group.Bodies;
-import io.mainstay.kernel.journal.Unchecked;
+import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.kernel.journal.UncheckedRange;
 import io.mainstay.log.api.StoredRecords;
 import io.mainstay.log.command.BatchHeader;
 import io.mainstay.log.view.BatchPlace;
@@ -26,10 +26,10 @@ final class LargeBatch implements StoredRecords {
 
     private final BatchPlace place;
     private final int leaderEpoch;
-    private final Bodies bodies;
+    private final PayloadStore bodies;
     private final List<Piece> pieces = new ArrayList<>();
 
-    private LargeBatch(BatchPlace place, int leaderEpoch, Bodies bodies) {
+    private LargeBatch(BatchPlace place, int leaderEpoch, PayloadStore bodies) {
         this.place = place;
         this.leaderEpoch = leaderEpoch;
         this.bodies = bodies;
@@ -39,7 +39,7 @@ final class LargeBatch implements StoredRecords {
     ///
     /// @param scratch has room for a chunk
     /// @throws IOException if neither this node nor another replica has the batch intact
-    static LargeBatch read(BatchPlace place, int leaderEpoch, Bodies bodies, ByteBuffer scratch)
+    static LargeBatch read(BatchPlace place, int leaderEpoch, PayloadStore bodies, ByteBuffer scratch)
             throws IOException {
         LargeBatch batch = new LargeBatch(place, leaderEpoch, bodies);
         if (!batch.verify(scratch, false) && !batch.verify(scratch, true)) {
@@ -56,7 +56,7 @@ final class LargeBatch implements StoredRecords {
         pieces.clear();
         CRC32C whole = new CRC32C();
         int expected = 0;
-        for (Bodies.Chunk chunk : bodies.chunks(place.address(), place.bytes())) {
+        for (PayloadStore.Chunk chunk : bodies.chunks(place.address(), place.bytes())) {
             ByteBuffer bytes = scratch.slice(0, chunk.bytes());
             boolean onDisk = copyFromDisk(chunk, bytes);
             if (!onDisk || repairing) {
@@ -80,8 +80,8 @@ final class LargeBatch implements StoredRecords {
         return (int) whole.getValue() == expected;
     }
 
-    private boolean copyFromDisk(Bodies.Chunk chunk, ByteBuffer target) {
-        Unchecked stored = bodies.unchecked(chunk.address(), chunk.bytes());
+    private boolean copyFromDisk(PayloadStore.Chunk chunk, ByteBuffer target) {
+        UncheckedRange stored = bodies.unchecked(chunk.address(), chunk.bytes());
         return stored != null && stored.copyTo(target.duplicate());
     }
 
@@ -119,13 +119,13 @@ final class LargeBatch implements StoredRecords {
     }
 
     private final class ChunkPiece implements Piece {
-        private final Bodies.Chunk chunk;
+        private final PayloadStore.Chunk chunk;
         private final int crc;
 
         /// Its bytes, if they cannot be copied from the disk.
         private final @Nullable ByteBuffer held;
 
-        ChunkPiece(Bodies.Chunk chunk, int crc, @Nullable ByteBuffer held) {
+        ChunkPiece(PayloadStore.Chunk chunk, int crc, @Nullable ByteBuffer held) {
             this.chunk = chunk;
             this.crc = crc;
             this.held = held;

@@ -1,7 +1,7 @@
 package io.mainstay.log.service;
 
-import io.mainstay.kernel.group.Bodies;
-import io.mainstay.kernel.journal.Unchecked;
+import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.kernel.journal.UncheckedRange;
 import io.mainstay.log.api.StoredRecords;
 import io.mainstay.log.command.BatchHeader;
 import io.mainstay.log.rules.BatchRules;
@@ -44,7 +44,7 @@ final class LateBatches implements StoredRecords {
     /// @param scratch has room for any batch; it holds anything afterwards
     /// @throws IOException if one that is read at once cannot be
     static LateBatches read(
-            PartitionView partition, List<BatchPlace> places, Bodies bodies, ByteBuffer scratch)
+            PartitionView partition, List<BatchPlace> places, PayloadStore bodies, ByteBuffer scratch)
             throws IOException {
         LateBatches all = new LateBatches(partition);
         for (BatchPlace place : places) {
@@ -55,8 +55,8 @@ final class LateBatches implements StoredRecords {
         return all;
     }
 
-    private Piece piece(BatchPlace place, Bodies bodies, ByteBuffer scratch) throws IOException {
-        Unchecked stored = bodies.unchecked(place.address(), place.bytes());
+    private Piece piece(BatchPlace place, PayloadStore bodies, ByteBuffer scratch) throws IOException {
+        UncheckedRange stored = bodies.unchecked(place.address(), place.bytes());
         boolean late = !pieces.isEmpty() && place.bytes() >= LATE_BYTES;
         if (stored != null && late && stored.isInMemory()) {
             return new Batch(place, stored, null);
@@ -70,7 +70,7 @@ final class LateBatches implements StoredRecords {
                 : new Batch(place, null, ByteBuffer.allocate(place.bytes()).put(read).flip());
     }
 
-    private static boolean copies(Unchecked stored, ByteBuffer batch) {
+    private static boolean copies(UncheckedRange stored, ByteBuffer batch) {
         return stored.copyTo(batch) && BatchRules.isIntact(batch.clear());
     }
 
@@ -100,10 +100,10 @@ final class LateBatches implements StoredRecords {
     /// One that is on the disk, or was read.
     private final class Batch implements Piece {
         private final BatchPlace place;
-        private final @Nullable Unchecked stored;
+        private final @Nullable UncheckedRange stored;
         private final @Nullable ByteBuffer read;
 
-        Batch(BatchPlace place, @Nullable Unchecked stored, @Nullable ByteBuffer read) {
+        Batch(BatchPlace place, @Nullable UncheckedRange stored, @Nullable ByteBuffer read) {
             this.place = place;
             this.stored = stored;
             this.read = read;

@@ -1,8 +1,8 @@
 package io.mainstay.log.service;
 
 import io.mainstay.common.MetricRegistry;
-import io.mainstay.kernel.blocks.IndexFiles;
-import io.mainstay.kernel.cluster.Cluster;
+import io.mainstay.kernel.blocks.FileBlockStore;
+import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -11,7 +11,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.log.api.AclStore;
 import io.mainstay.log.api.GroupSettings;
 import io.mainstay.log.api.Groups;
@@ -97,7 +97,7 @@ public final class LogDomain implements Domain {
 
     private LogMachine machineOf(int group) {
         return machines.computeIfAbsent(
-                group, id -> new LogMachine(new IndexFiles(context.platform(), folder(id))));
+                group, id -> new LogMachine(new FileBlockStore(context.platform(), folder(id))));
     }
 
     private static String folder(int group) {
@@ -118,14 +118,14 @@ public final class LogDomain implements Domain {
 
     @Override
     public void start(RaftGroups hosted) throws IOException, InterruptedException {
-        for (int left : hosted.left()) {
-            IndexFiles.deleteAll(context.platform().disk(), folder(left));
+        for (int left : hosted.removedGroupIds()) {
+            FileBlockStore.deleteAll(context.platform().disk(), folder(left));
         }
         OtherLogNodes others =
-                new OtherLogNodes(() -> context.services().find(Cluster.class), hosted.nodeId());
+                new OtherLogNodes(() -> context.services().find(ClusterManager.class), hosted.nodeId());
         ReplicaTracker replicas =
                 new ReplicaTracker(
-                        hosted, others, context.services().find(Questions.class).orElse(null));
+                        hosted, others, context.services().find(PeerRpc.class).orElse(null));
         replicas.serve();
         LogService logs =
                 new LogService(
@@ -173,7 +173,7 @@ public final class LogDomain implements Domain {
                         logs,
                         transactionLog,
                         shared,
-                        context.services().find(Questions.class).orElse(null));
+                        context.services().find(PeerRpc.class).orElse(null));
         groups = coordinator;
         // On the thread that applies: no change of topics is missed, and none comes twice.
         hosted.meta()
@@ -216,7 +216,7 @@ public final class LogDomain implements Domain {
     }
 
     @Override
-    public void measure(MetricRegistry meters) {
+    public void registerMetrics(MetricRegistry meters) {
         if (service != null) {
             LogFigures.register(service, meters);
         }

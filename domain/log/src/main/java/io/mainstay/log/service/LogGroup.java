@@ -1,10 +1,10 @@
 package io.mainstay.log.service;
 
 import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.Unanswered;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.log.api.AppendOutcome;
 import io.mainstay.log.api.AppendOutcome.Reason;
@@ -75,13 +75,13 @@ final class LogGroup implements RaftGroup.LeadershipListener {
     }
 
     @Override
-    public void gained(int newTerm) {
+    public void onLeadershipGained(int newTerm) {
         term = newTerm;
         gained.run();
     }
 
     @Override
-    public void lost(int oldTerm) {
+    public void onLeadershipLost(int oldTerm) {
         term = NOT_LED;
     }
 
@@ -160,7 +160,7 @@ final class LogGroup implements RaftGroup.LeadershipListener {
         if (checks != null) {
             LogCommandCodec.checked(head, checks.transaction(), checks.sequence());
         }
-        commands.submitWithBody(
+        commands.submitWithPayload(
                 FormatLevel.V0_3,
                 head,
                 batch.remaining(),
@@ -177,12 +177,12 @@ final class LogGroup implements RaftGroup.LeadershipListener {
 
     /// As [#propose], for a batch above [BatchRules#MAX_SMALL_BYTES], which is not copied.
     void proposeLarge(ByteBuffer head, ByteBuffer batch, Consumer<AppendOutcome> done) {
-        commands.proposeWithBody(LogCommandCodec.LEVEL, head, batch, done);
+        commands.proposeWithPayload(LogCommandCodec.LEVEL, head, batch, done);
     }
 
     /// What this node decides by itself, because it leads.
     void decide(ByteBuffer command, Consumer<AppendOutcome> done) {
-        commands.decide(LogCommandCodec.LEVEL, command, done);
+        commands.proposeFreeing(LogCommandCodec.LEVEL, command, done);
     }
 
     /// What this node writes by itself, because it leads.
@@ -190,12 +190,12 @@ final class LogGroup implements RaftGroup.LeadershipListener {
         commands.propose(LogCommandCodec.LEVEL, command, done);
     }
 
-    private static final class NoReply implements Unanswered<AppendOutcome> {
+    private static final class NoReply implements FailureReplyFactory<AppendOutcome> {
 
         @Override
-        public AppendOutcome refused(Outcome.Refused refused) {
+        public AppendOutcome rejected(ProposalOutcome.Rejected refused) {
             return new Refused(
-                    refused.reason() == Outcome.Reason.NOT_LEADER ? Reason.NOT_LEADER : Reason.BUSY,
+                    refused.reason() == ProposalOutcome.Reason.NOT_LEADER ? Reason.NOT_LEADER : Reason.BUSY,
                     refused.message());
         }
 

@@ -484,7 +484,7 @@ public final class LogService implements Logs, AutoCloseable {
     private TimestampSearch timestampSearch(LogGroup group, long partition) {
         return new TimestampSearch(
                 () -> group.machine().partition(partition),
-                group.group().bodies(),
+                group.group().payloads(),
                 codecs::submit,
                 platform.clock());
     }

@@ -1,7 +1,7 @@
 package io.mainstay.log.service;
 
-import io.mainstay.kernel.cluster.Cluster;
-import io.mainstay.kernel.cluster.Member;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMember;
 
 import java.util.Collections;
 import java.util.Optional;
@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 /// Where clients find the other nodes: as each told the cluster when it started.
 ///
 /// @param cluster there since the raft groups are served
-record OtherLogNodes(Supplier<Optional<Cluster>> cluster, int self) {
+record OtherLogNodes(Supplier<Optional<ClusterManager>> cluster, int self) {
 
     /// See [io.mainstay.log.api.Logs#elsewhere].
     SortedMap<Integer, String> of(String head) {
-        Optional<Cluster> known = cluster.get();
+        Optional<ClusterManager> known = cluster.get();
         if (known.isEmpty()) {
             return Collections.emptySortedMap();
         }
@@ -30,7 +30,7 @@ record OtherLogNodes(Supplier<Optional<Cluster>> cluster, int self) {
                 .forEach(
                         (node, member) -> {
                             String url = member.clients().get(head);
-                            if (node != self && url != null && known.get().answers(node)) {
+                            if (node != self && url != null && known.get().isReachable(node)) {
                                 found.put(node, reached(url, member));
                             }
                         });
@@ -45,11 +45,11 @@ record OtherLogNodes(Supplier<Optional<Cluster>> cluster, int self) {
     }
 
     boolean isReachable(int node) {
-        return node == self || cluster.get().map(known -> known.answers(node)).orElse(false);
+        return node == self || cluster.get().map(known -> known.isReachable(node)).orElse(false);
     }
 
     /// A head that listens on all addresses is reached where the other nodes reach its own.
-    private static String reached(String url, Member member) {
+    private static String reached(String url, ClusterMember member) {
         String address = url.substring(url.indexOf("://") + "://".length());
         String host = hostOf(address);
         boolean everywhere = host.equals("0.0.0.0") || isAny(host);

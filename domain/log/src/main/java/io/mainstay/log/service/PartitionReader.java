@@ -1,6 +1,6 @@
 package io.mainstay.log.service;
 
-import io.mainstay.kernel.group.Bodies;
+import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.log.api.LogPosition;
 import io.mainstay.log.api.Logs;
 import io.mainstay.log.api.ReadOutcome;
@@ -75,7 +75,7 @@ final class PartitionReader {
             done.accept(new Found(position, StoredRecords.NONE, List.of()));
             return;
         }
-        Bodies bodies = group.group().bodies();
+        PayloadStore bodies = group.group().payloads();
         if (view.isNear(offset)) {
             List<BatchPlace> places = sameKind(view.batches(offset, end, maxBytes));
             List<ByteBuffer> near = near(bodies, places);
@@ -160,7 +160,7 @@ final class PartitionReader {
     }
 
     /// Those from the first on that are in memory.
-    private static List<ByteBuffer> near(Bodies bodies, List<BatchPlace> places) {
+    private static List<ByteBuffer> near(PayloadStore bodies, List<BatchPlace> places) {
         List<ByteBuffer> found = new ArrayList<>(places.size());
         for (BatchPlace place : places) {
             @Nullable ByteBuffer body = bodies.cached(place.address(), place.bytes());
@@ -172,7 +172,7 @@ final class PartitionReader {
         return found;
     }
 
-    private static StoredRecords all(PartitionView view, List<BatchPlace> places, Bodies bodies)
+    private static StoredRecords all(PartitionView view, List<BatchPlace> places, PayloadStore bodies)
             throws IOException {
         if (places.isEmpty()) {
             // Compaction left nothing there.

@@ -2,7 +2,7 @@ package io.mainstay.log.service;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.question.Question;
+import io.mainstay.kernel.question.RpcMethod;
 import io.mainstay.log.api.Replication.Quorum;
 import io.mainstay.log.api.Replication.Replica;
 
@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /// report:  count, { group id, leader, epoch, high watermark, count, replica… }…
 /// replica: node, voter flag, end offset, ms since fetch, ms of lag
 /// ```
-final class QuorumCodec implements Question.Form<Map<Integer, Quorum>> {
+final class QuorumCodec implements RpcMethod.Codec<Map<Integer, Quorum>> {
 
     private static final int EXPECTED_BYTES = 256;
 

@@ -5,8 +5,8 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.ReplicaProgress;
-import io.mainstay.kernel.question.Question;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.log.api.Replication;
 import io.mainstay.log.api.TopicView;
 
@@ -30,23 +30,23 @@ import java.util.function.IntPredicate;
 final class ReplicaTracker implements Replication {
 
     /// Returns the groups that the node leads, by group id.
-    static final Question<Boolean, Map<Integer, Quorum>> REPORT =
-            new Question<>(
-                    Question.Numbers.LOG_REPLICAS,
-                    Question.PATIENCE_MS,
-                    Question.TAKEN,
+    static final RpcMethod<Boolean, Map<Integer, Quorum>> REPORT =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.LOG_REPLICAS,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    RpcMethod.ACK,
                     new QuorumCodec());
 
     private final int self;
     private final RaftGroup meta;
     private final Map<Integer, RaftGroup> groups = new TreeMap<>();
     private final OtherLogNodes others;
-    private final @Nullable Questions questions;
+    private final @Nullable PeerRpc questions;
 
     /// The latest report of each node.
     private final Map<Integer, Map<Integer, Quorum>> reports = new ConcurrentHashMap<>();
 
-    ReplicaTracker(RaftGroups hosted, OtherLogNodes others, @Nullable Questions questions) {
+    ReplicaTracker(RaftGroups hosted, OtherLogNodes others, @Nullable PeerRpc questions) {
         this.self = hosted.nodeId();
         this.meta = hosted.meta();
         this.others = others;
@@ -72,7 +72,7 @@ final class ReplicaTracker implements Replication {
         leaders.removeIf(node -> node < 0 || node == self || !isReachable(node));
         reports.keySet().retainAll(leaders);
         for (int node : leaders) {
-            questions.ask(
+            questions.call(
                     node, REPORT, true, report -> report.ifPresent(r -> reports.put(node, r)));
         }
     }

@@ -1,13 +1,13 @@
 package io.mainstay.log.service;
 
-import io.mainstay.kernel.group.CommandBatcher.Unanswered;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
+import io.mainstay.kernel.group.ProposalOutcome;
 
 /// Of machines whose reply is a sentence that says why nothing was done.
-final class Sentence implements Unanswered<String> {
+final class Sentence implements FailureReplyFactory<String> {
 
     @Override
-    public String refused(Outcome.Refused refused) {
+    public String rejected(ProposalOutcome.Rejected refused) {
         return refused.message();
     }
 

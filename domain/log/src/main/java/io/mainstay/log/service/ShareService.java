@@ -1,10 +1,10 @@
 package io.mainstay.log.service;
 
 import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.Unanswered;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.log.api.GroupSetting;
@@ -70,9 +70,9 @@ final class ShareService implements ShareGroups, ShareTable, AutoCloseable {
     /// @param buries while dead records are on their way to the dead letters
     private record Open(int term, int epoch, SharedRecords records, AtomicBoolean buries) {}
 
-    private static final class NotTaken implements Unanswered<Boolean> {
+    private static final class NotTaken implements FailureReplyFactory<Boolean> {
         @Override
-        public Boolean refused(Outcome.Refused refused) {
+        public Boolean rejected(ProposalOutcome.Rejected refused) {
             return false;
         }
 

@@ -1,10 +1,10 @@
 package io.mainstay.log.service;
 
 import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.Unanswered;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.log.api.ArrivalMark;
 import io.mainstay.log.api.Replication;
@@ -151,10 +151,10 @@ final class TopicChangeService {
         return new UUID(high, low);
     }
 
-    private static final class NoReply implements Unanswered<TopicOutcome> {
+    private static final class NoReply implements FailureReplyFactory<TopicOutcome> {
 
         @Override
-        public TopicOutcome refused(Outcome.Refused refused) {
+        public TopicOutcome rejected(ProposalOutcome.Rejected refused) {
             return new TopicOutcome.Refused(TopicOutcome.Reason.UNAVAILABLE, refused.message());
         }
 

@@ -2,8 +2,8 @@ package io.mainstay.log.state;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.blocks.BlockStore;
-import io.mainstay.kernel.group.Bodies;
-import io.mainstay.kernel.group.StateMachine.BodySink;
+import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.log.command.BatchHeader;
 import io.mainstay.log.view.BatchPlace;
 import io.mainstay.log.view.IndexBlock;
@@ -228,7 +228,7 @@ final class BatchIndex {
     }
 
     /// See [io.mainstay.kernel.group.StateMachine#bodies].
-    void bodies(long start, long from, long to, BodySink sink) {
+    void bodies(long start, long from, long to, PayloadSink sink) {
         List<IndexBlock> all = blocks();
         for (int b = 0; b < all.size() && all.get(b).firstAddress() < to; b++) {
             if (b + 1 < all.size() && all.get(b + 1).firstAddress() <= from) {
@@ -239,9 +239,9 @@ final class BatchIndex {
             for (int i = 0; i < block.count(); i++) {
                 BatchPlace place = IndexBlock.place(longs, i);
                 if (place.lastOffset() >= start
-                        && Bodies.mayReach(place.address(), place.bytes(), from)
+                        && PayloadStore.mayReach(place.address(), place.bytes(), from)
                         && place.address() < to) {
-                    sink.body(place.address(), place.bytes());
+                    sink.accept(place.address(), place.bytes());
                 }
             }
         }

@@ -1,7 +1,7 @@
 package io.mainstay.log.state;
 
 import io.mainstay.kernel.blocks.BlockStore;
-import io.mainstay.kernel.group.StateMachine.BodySink;
+import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.log.command.LogCommand.Compacted;
 import io.mainstay.log.command.LogCommand.Rewrite;
 import io.mainstay.log.view.IndexBlock;
@@ -142,7 +142,7 @@ final class CompactedPart {
     }
 
     /// See [io.mainstay.kernel.group.StateMachine#bodies].
-    void bodies(long start, long from, long to, BodySink sink) {
+    void bodies(long start, long from, long to, PayloadSink sink) {
         batches.bodies(start, from, to, sink);
         if (coming != null) {
             coming.bodies(0, from, to, sink);

@@ -92,19 +92,19 @@ public final class LogMachine implements StateMachine<LogCommand, AppendOutcome>
     }
 
     @Override
-    public LogCommand decodeWithBody(int version, ByteBuffer head, long address, int bytes) {
+    public LogCommand decodeWithPayload(int version, ByteBuffer head, long address, int bytes) {
         return LogCommandCodec.decodeWithBody(version, head, address, bytes);
     }
 
     @Override
-    public boolean holdsBody(LogCommand command) {
+    public boolean retainsPayload(LogCommand command) {
         return command instanceof Append
                 || command instanceof CheckedAppend
                 || command instanceof Rewrite;
     }
 
     @Override
-    public long bodiesNeededFrom() {
+    public long payloadsNeededFrom() {
         long lowest = Long.MAX_VALUE;
         for (PartitionState partition : partitions.values()) {
             lowest = Math.min(lowest, partition.lowestAddress());
@@ -114,19 +114,19 @@ public final class LogMachine implements StateMachine<LogCommand, AppendOutcome>
 
     /// Records stay for days, and only who keeps up reads them at once. The collector would copy all others, which costs more than to read them from the journal.
     @Override
-    public long bodiesWantedFrom(long end) {
-        return Math.max(bodiesNeededFrom(), end - FRESH_BYTES);
+    public long payloadsCachedFrom(long end) {
+        return Math.max(payloadsNeededFrom(), end - FRESH_BYTES);
     }
 
     @Override
-    public void bodies(long from, long to, BodySink sink) {
+    public void forEachPayload(long from, long to, PayloadSink sink) {
         for (PartitionState partition : partitions.values()) {
             partition.bodies(from, to, sink);
         }
     }
 
     @Override
-    public long bodyBytes() {
+    public long livePayloadBytes() {
         long bytes = 0;
         for (PartitionState partition : partitions.values()) {
             bytes += partition.bodyBytes();
@@ -222,13 +222,13 @@ public final class LogMachine implements StateMachine<LogCommand, AppendOutcome>
     }
 
     @Override
-    public @Nullable String folder() {
-        return store.folder();
+    public @Nullable String filesDirectory() {
+        return store.directory();
     }
 
     @Override
-    public void snapshotDurable() {
-        store.snapshotDurable();
+    public void onSnapshotDurable() {
+        store.onSnapshotDurable();
     }
 
     @Override
@@ -246,7 +246,7 @@ public final class LogMachine implements StateMachine<LogCommand, AppendOutcome>
         changed.addAll(partitions.keySet());
         List<Long> handles = new ArrayList<>();
         partitions.values().forEach(partition -> partition.handles(handles::add));
-        store.restored(handles);
+        store.onRestored(handles);
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.mainstay.log.state;
 
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.StateMachine.BodySink;
+import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.log.api.AppendOutcome;
 import io.mainstay.log.api.AppendOutcome.Duplicate;
 import io.mainstay.log.api.AppendOutcome.Reason;
@@ -234,15 +234,15 @@ final class PartitionState {
         return Math.min(index.lowestAddress(), older.lowestAddress());
     }
 
-    void bodies(long from, long to, BodySink sink) {
+    void bodies(long from, long to, PayloadSink sink) {
         older.bodies(start, from, to, sink);
         index.bodies(Math.max(start, older.end()), from, to, sink);
     }
 
     long bodyBytes() {
         return index.bytes()
-                + index.batches() * StateMachine.BODY_OVERHEAD_BYTES
-                + older.bodyBytes(StateMachine.BODY_OVERHEAD_BYTES);
+                + index.batches() * StateMachine.PAYLOAD_OVERHEAD_BYTES
+                + older.bodyBytes(StateMachine.PAYLOAD_OVERHEAD_BYTES);
     }
 
     void handles(LongConsumer each) {

@@ -263,11 +263,11 @@ class CompactionPassTest {
                             .isEqualTo(newest.value);
                 });
         List<Long> named = new ArrayList<>();
-        machine.bodies(0, Long.MAX_VALUE, (at, bytes) -> named.add(at));
+        machine.forEachPayload(0, Long.MAX_VALUE, (at, bytes) -> named.add(at));
         for (BatchPlace place : view().batches(view().start(), view().end(), Integer.MAX_VALUE)) {
             assertThat(named).contains(place.address());
         }
-        assertThat(machine.bodiesNeededFrom())
+        assertThat(machine.payloadsNeededFrom())
                 .isEqualTo(named.stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE));
         long inTheMiddle = view().start() + (view().end() - view().start()) / 2;
         assertThat(read(inTheMiddle)).containsAllEntriesOf(found.tailMap(inTheMiddle));
@@ -317,7 +317,7 @@ class CompactionPassTest {
         assertThat(compact(mostOffset(), KEY_BYTES)).isTrue();
         assertThat(read(4)).containsOnlyKeys(8L, 9L);
         apply(LogCommandCodec.truncate(PARTITION, Long.MAX_VALUE));
-        assertThat(machine.bodyBytes()).isZero();
-        assertThat(machine.bodiesNeededFrom()).isEqualTo(Long.MAX_VALUE);
+        assertThat(machine.livePayloadBytes()).isZero();
+        assertThat(machine.payloadsNeededFrom()).isEqualTo(Long.MAX_VALUE);
     }
 }

@@ -3,7 +3,7 @@ package io.mainstay.log.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.blocks.BlockStore;
-import io.mainstay.kernel.group.Bodies;
+import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.log.api.ArrivalMark;
 import io.mainstay.log.api.Logs.TimedOffset;
 import io.mainstay.log.api.TopicView;
@@ -41,8 +41,8 @@ class TimestampSearchTest {
     private final ByteBuffer journal = ByteBuffer.allocate(1 << 20);
     private long offset;
 
-    private final Bodies bodies =
-            new Bodies() {
+    private final PayloadStore bodies =
+            new PayloadStore() {
                 @Override
                 public ByteBuffer cached(long address, int bytes) {
                     return read(address, bytes);

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.Workload;
-import io.mainstay.kernel.question.Questions;
-import io.mainstay.kernel.question.SimulatedLinks;
+import io.mainstay.kernel.group.SimWorkload;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.question.SimulatedRpcNetwork;
 import io.mainstay.log.api.TopicChange;
 import io.mainstay.log.api.TopicView;
 import io.mainstay.log.command.TopicCommand;
@@ -60,7 +60,7 @@ class CoordinatorSimulationTest {
 
     private static void run(String test, int seeds, Supplier<FaultMix> faults) {
         Totals totals = new Totals();
-        Simulations.run(
+        SimulationRunner.run(
                 "domain/log CoordinatorSimulationTest#" + test, seeds, 3, faults, totals::nextRun);
         totals.countLastRun();
         for (int group = 0; group < Clients.GROUPS; group++) {
@@ -97,11 +97,11 @@ class CoordinatorSimulationTest {
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void aDeposedLeaderThatServesOffsetsIsFound() {
-        assertThat(Simulations.firstFailure(100, 3, EVERY_FAULT, () -> new Clients(true)))
+        assertThat(SimulationRunner.firstFailure(100, 3, EVERY_FAULT, () -> new Clients(true)))
                 .containsAnyOf("was acknowledged", "never committed");
     }
 
-    private static final class Clients implements Workload {
+    private static final class Clients implements SimWorkload {
         static final int GROUPS = 6;
         private static final List<String> TOPICS =
                 List.of(ConsumerGroups.TOPIC, TransactionCoordinator.TOPIC, SimulatedCluster.TOPIC);
@@ -109,7 +109,7 @@ class CoordinatorSimulationTest {
         final List<SimulatedConsumerGroup> groups = new ArrayList<>();
         private final List<SimulatedProducer> producers = new ArrayList<>();
         private final Map<SimHost, SimulatedBroker> byHost = new IdentityHashMap<>();
-        private final SimulatedLinks links = new SimulatedLinks();
+        private final SimulatedRpcNetwork links = new SimulatedRpcNetwork();
         private final boolean readsWithoutBarrier;
         private SimulatedCluster cluster;
 
@@ -125,9 +125,9 @@ class CoordinatorSimulationTest {
         }
 
         @Override
-        public void started(SimHost host) {
+        public void onNodeStarted(SimHost host) {
             SimulatedBroker broker = byHost.remove(host);
-            broker.start(new Questions(links.link(host)));
+            broker.start(new PeerRpc(links.link(host)));
             if (cluster == null) {
                 cluster = new SimulatedCluster(host);
                 cluster.later(MS, this::startClients);
@@ -140,10 +140,10 @@ class CoordinatorSimulationTest {
             RandomGenerator random = broker.host.random();
             int draw = cluster.healed ? -1 : random.nextInt(80);
             if (draw == 0) {
-                broker.reject(Outcome.Reason.DISK_FULL, random.nextLong(500 * MS));
+                broker.reject(ProposalOutcome.Reason.DISK_FULL, random.nextLong(500 * MS));
             } else if (draw > 0 && draw < 10) {
                 broker.reject(
-                        draw < 6 ? Outcome.Reason.OVERLOADED : Outcome.Reason.UNAVAILABLE,
+                        draw < 6 ? ProposalOutcome.Reason.OVERLOADED : ProposalOutcome.Reason.UNAVAILABLE,
                         random.nextLong(30 * MS));
             }
         }
@@ -190,18 +190,18 @@ class CoordinatorSimulationTest {
         }
 
         @Override
-        public boolean comparedAt(long offset) {
+        public boolean isComparedAt(long offset) {
             return offset % 8 == 0;
         }
 
         @Override
-        public void healed() {
+        public void onHealed() {
             cluster.healed = true;
         }
 
         @Override
-        public boolean settled() {
-            if (!unsettled().isEmpty()) {
+        public boolean isSettled() {
+            if (!describePendingWork().isEmpty()) {
                 return false;
             }
             SimulatedBroker broker = cluster.brokers.firstEntry().getValue();
@@ -217,7 +217,7 @@ class CoordinatorSimulationTest {
         }
 
         @Override
-        public String unsettled() {
+        public String describePendingWork() {
             if (!producers.stream().allMatch(SimulatedProducer::isStopped)) {
                 return "a producer has not ended its transaction";
             }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.kernel.blocks.BlockStore;
-import io.mainstay.kernel.group.Bodies;
-import io.mainstay.kernel.journal.Unchecked;
+import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.kernel.journal.UncheckedRange;
 import io.mainstay.log.Batches;
 import io.mainstay.log.api.StoredRecords;
 import io.mainstay.log.command.BatchHeader;
@@ -38,7 +38,7 @@ class LateBatchesTest {
     private PartitionView view;
     private List<BatchPlace> places;
 
-    private static final class Journal implements Bodies {
+    private static final class Journal implements PayloadStore {
         private final ByteBuffer all = ByteBuffer.allocate(3 << 20);
         private long flipped = -1;
         private boolean copies = true;
@@ -62,8 +62,8 @@ class LateBatchesTest {
         }
 
         @Override
-        public Unchecked unchecked(long address, int bytes) {
-            return new Unchecked() {
+        public UncheckedRange unchecked(long address, int bytes) {
+            return new UncheckedRange() {
                 @Override
                 public boolean isInMemory() {
                     return inMemory;

@@ -4,12 +4,12 @@ import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.log.api.ShareKey;
 import io.mainstay.log.api.ShareProgress;
 import io.mainstay.log.api.ShareTable;
@@ -52,7 +52,7 @@ final class SimulatedBroker {
     private final boolean readsWithoutBarrier;
 
     /// Why writes that need space are rejected at the moment.
-    private Outcome.@Nullable Reason rejection;
+    private ProposalOutcome.@Nullable Reason rejection;
 
     /// @param readsWithoutBarrier plants a bug: a read does not ask whether the node still leads
     SimulatedBroker(SimHost host, boolean readsWithoutBarrier) {
@@ -70,7 +70,7 @@ final class SimulatedBroker {
                 producers.computeIfAbsent(group, id -> new TransactionsMachine()));
     }
 
-    void start(Questions questions) {
+    void start(PeerRpc questions) {
         Platform real = host.platform();
         Platform platform = new Platform(real.clock(), real.random(), real.disk(), new Tickers());
         RaftGroup meta = host.groups().meta();
@@ -116,9 +116,9 @@ final class SimulatedBroker {
     }
 
     /// Rejects writes that need space for a while.
-    void reject(Outcome.Reason reason, long nanos) {
+    void reject(ProposalOutcome.Reason reason, long nanos) {
         rejection = reason;
-        host.in(nanos, () -> rejection = null);
+        host.schedule(nanos, () -> rejection = null);
     }
 
     private RaftGroup faulty(RaftGroup group) {
@@ -135,7 +135,7 @@ final class SimulatedBroker {
                             if (needsSpace && rejection != null) {
                                 ((Proposal) arguments[0])
                                         .completion()
-                                        .completed(new Outcome.Refused(rejection, "injected"));
+                                        .onComplete(new ProposalOutcome.Rejected(rejection, "injected"));
                                 return null;
                             }
                             if (name.equals("awaitReadable") && readsWithoutBarrier) {

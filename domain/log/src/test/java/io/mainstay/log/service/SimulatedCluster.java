@@ -50,7 +50,7 @@ final class SimulatedCluster {
     }
 
     void later(long nanos, Runnable step) {
-        clock.outside(nanos, step);
+        clock.scheduleExternal(nanos, step);
     }
 
     /// Sends a request to a random node, and runs `then` as an event of its own.
@@ -60,8 +60,8 @@ final class SimulatedCluster {
             Function<SimulatedBroker, CompletableFuture<T>> request, Consumer<@Nullable T> then) {
         SimulatedBroker broker = brokers.get(1 + random().nextInt(brokers.size()));
         CompletableFuture<Optional<T>> response = new CompletableFuture<>();
-        if (broker.host.lives() && topic(broker) != null) {
-            broker.host.in(
+        if (broker.host.isAlive() && topic(broker) != null) {
+            broker.host.schedule(
                     0,
                     () ->
                             request.apply(broker)

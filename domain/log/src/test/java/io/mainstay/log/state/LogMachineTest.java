@@ -54,10 +54,10 @@ class LogMachineTest {
         public void sync() {}
 
         @Override
-        public void snapshotDurable() {}
+        public void onSnapshotDurable() {}
 
         @Override
-        public void restored(Iterable<Long> handles) {}
+        public void onRestored(Iterable<Long> handles) {}
     }
 
     private final Shelf shelf = new Shelf();
@@ -168,7 +168,7 @@ class LogMachineTest {
         assertThat(view().bytes()).isEqualTo(5 * 81);
         apply(LogCommandCodec.truncate(PARTITION, Long.MAX_VALUE));
         assertThat(view().start()).isEqualTo(10);
-        assertThat(machine.bodyBytes()).isZero();
+        assertThat(machine.livePayloadBytes()).isZero();
         assertThat(append(Batches.plain(1, 0))).isEqualTo(new Stored(10, 10));
     }
 
@@ -230,9 +230,9 @@ class LogMachineTest {
                 assertThat(place.newestMs()).isEqualTo(at / 2);
             }
             List<Long> named = new ArrayList<>();
-            one.bodies(0, Long.MAX_VALUE, (body, bytes) -> named.add(body));
+            one.forEachPayload(0, Long.MAX_VALUE, (body, bytes) -> named.add(body));
             assertThat(named).hasSize(batches - 1_500).isSorted();
-            assertThat(one.bodiesNeededFrom()).isEqualTo(named.getFirst());
+            assertThat(one.payloadsNeededFrom()).isEqualTo(named.getFirst());
         }
     }
 

@@ -3,9 +3,9 @@ package io.mainstay.log.state;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.Workload;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.log.Batches;
 import io.mainstay.log.api.ProducerTransactions.Producer;
 import io.mainstay.log.command.ConsumerCommand;
@@ -26,11 +26,11 @@ class LogSimulationTest {
 
     @Test
     void threeMembersAgreeUnderEveryFault() {
-        Simulations.run(
+        SimulationRunner.run(
                 "domain/log LogSimulationTest#threeMembersAgreeUnderEveryFault", 5, Records::new);
     }
 
-    private static final class Records implements Workload {
+    private static final class Records implements SimWorkload {
 
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {

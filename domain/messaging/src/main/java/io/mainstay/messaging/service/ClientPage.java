@@ -1,6 +1,6 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.question.Question;
+import io.mainstay.kernel.question.RpcMethod;
 import io.mainstay.messaging.api.Clients.ChannelInfo;
 import io.mainstay.messaging.api.Clients.ClientConnection;
 import io.mainstay.messaging.api.Clients.ConnectionInfo;
@@ -31,11 +31,11 @@ record ClientPage(List<Seen> clients, boolean more) {
     private static final int CONNECTION_BYTES = 700 << 10;
 
     /// Asks for clients behind an id; empty: from the first on.
-    static final Question<String, ClientPage> QUESTION =
-            new Question<>(
-                    Question.Numbers.MESSAGING_CLIENTS,
-                    Question.PATIENCE_MS,
-                    new Question.Form<>() {
+    static final RpcMethod<String, ClientPage> QUESTION =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MESSAGING_CLIENTS,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    new RpcMethod.Codec<>() {
                         @Override
                         public ByteBuffer write(String behind) {
                             return new TopologyFieldWriter(100).text(behind).finish();
@@ -46,7 +46,7 @@ record ClientPage(List<Seen> clients, boolean more) {
                             return new TopologyFieldReader(bytes).text();
                         }
                     },
-                    new Question.Form<>() {
+                    new RpcMethod.Codec<>() {
                         @Override
                         public ByteBuffer write(ClientPage page) {
                             return page.write();

@@ -2,8 +2,8 @@ package io.mainstay.messaging.service;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.question.Question;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.messaging.api.Clients;
 import io.mainstay.messaging.api.Clients.ChannelInfo;
 import io.mainstay.messaging.api.Clients.ClientConnection;
@@ -22,11 +22,11 @@ final class FarClients {
     /// @param channel 0: the whole connection
     private record Close(String id, int channel, String reason) {}
 
-    private static final Question<Close, Boolean> CLOSE =
-            new Question<>(
-                    Question.Numbers.MESSAGING_CLOSE,
-                    Question.PATIENCE_MS,
-                    new Question.Form<>() {
+    private static final RpcMethod<Close, Boolean> CLOSE =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MESSAGING_CLOSE,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    new RpcMethod.Codec<>() {
                         @Override
                         public ByteBuffer write(Close close) {
                             return new FieldWriter(300)
@@ -42,16 +42,16 @@ final class FarClients {
                             return new Close(in.text(), (int) in.number(), in.text());
                         }
                     },
-                    Question.TAKEN);
+                    RpcMethod.ACK);
 
-    private final Questions questions;
+    private final PeerRpc questions;
     private final IntPredicate reached;
     private final IntFunction<String> names;
 
     /// @param own clients of this node, of which others may ask
     /// @param reached whether a node can be
     /// @param names of nodes
-    FarClients(Questions questions, Clients own, IntPredicate reached, IntFunction<String> names) {
+    FarClients(PeerRpc questions, Clients own, IntPredicate reached, IntFunction<String> names) {
         this.questions = questions;
         this.reached = reached;
         this.names = names;
@@ -80,7 +80,7 @@ final class FarClients {
         CompletableFuture<List<ClientConnection>> all =
                 CompletableFuture.completedFuture(List.of());
         for (int node :
-                questions.link().others().stream().filter(reached::test).sorted().toList()) {
+                questions.transport().others().stream().filter(reached::test).sorted().toList()) {
             CompletableFuture<List<ClientConnection>> its = new CompletableFuture<>();
             ask(node, "", new ArrayList<>(), its);
             all = all.thenCombine(its, FarClients::joined);
@@ -100,7 +100,7 @@ final class FarClients {
             String behind,
             List<ClientConnection> known,
             CompletableFuture<List<ClientConnection>> done) {
-        questions.ask(
+        questions.call(
                 node,
                 ClientPage.QUESTION,
                 behind,
@@ -152,7 +152,7 @@ final class FarClients {
 
         @Override
         public void closeChannel(int number, String reason) {
-            questions.ask(at, CLOSE, new Close(seen.id(), number, reason), taken -> {});
+            questions.call(at, CLOSE, new Close(seen.id(), number, reason), taken -> {});
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.question.Question;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.queue.remote.QueueFigures;
 
@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 /// Numbers of queues as other nodes know them, some seconds old. Thread-safe.
 final class FarFigures {
 
-    private final Questions questions;
-    private final Question<Long, QueueFigures> kind;
+    private final PeerRpc questions;
+    private final RpcMethod<Long, QueueFigures> kind;
 
     /// By node; each replaced as a whole.
     private final Map<Integer, Map<Long, QueueStats>> byNode = new ConcurrentHashMap<>();
@@ -27,8 +27,8 @@ final class FarFigures {
     /// @param kind which numbers
     /// @param own what this node tells of them, by id
     FarFigures(
-            Questions questions,
-            Question<Long, QueueFigures> kind,
+            PeerRpc questions,
+            RpcMethod<Long, QueueFigures> kind,
             Supplier<SortedMap<Long, QueueStats>> own) {
         this.questions = questions;
         this.kind = kind;
@@ -38,12 +38,12 @@ final class FarFigures {
 
     /// Asks all others; called every some seconds.
     void refresh() {
-        byNode.keySet().retainAll(questions.link().others());
-        questions.link().others().forEach(node -> ask(node, -1, new TreeMap<>()));
+        byNode.keySet().retainAll(questions.transport().others());
+        questions.transport().others().forEach(node -> ask(node, -1, new TreeMap<>()));
     }
 
     private void ask(int node, long behind, SortedMap<Long, QueueStats> known) {
-        questions.ask(
+        questions.call(
                 node,
                 kind,
                 behind,

@@ -45,7 +45,7 @@ final class LostQueues {
         done = now;
         for (VhostView vhost : topology.get().vhosts()) {
             for (QueueView queue : vhost.queues()) {
-                if (now.contains(GroupKind.home(queue.group()))) {
+                if (now.contains(GroupKind.ownerNode(queue.group()))) {
                     delete.accept(queue, outcome -> deleted(queue, outcome));
                 }
             }

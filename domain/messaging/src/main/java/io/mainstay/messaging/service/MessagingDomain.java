@@ -3,7 +3,7 @@ package io.mainstay.messaging.service;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.Setting;
-import io.mainstay.kernel.cluster.Cluster;
+import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -13,7 +13,7 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.messaging.api.MessageTraces;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopicRecords;
@@ -100,21 +100,21 @@ public final class MessagingDomain implements Domain {
     /// Whether no other node of the cluster is there.
     private boolean isAlone() {
         return context.services()
-                .find(Cluster.class)
+                .find(ClusterManager.class)
                 .map(
                         cluster ->
                                 cluster.members().byNode().keySet().stream()
                                         .noneMatch(
                                                 node ->
                                                         node != context.groups().get().nodeId()
-                                                                && cluster.answers(node)))
+                                                                && cluster.isReachable(node)))
                 .orElse(true);
     }
 
     private boolean areOthersAway() {
         return context.services()
-                .find(Cluster.class)
-                .filter(cluster -> !cluster.away().isEmpty())
+                .find(ClusterManager.class)
+                .filter(cluster -> !cluster.describeUnreachable().isEmpty())
                 .isPresent();
     }
 
@@ -133,7 +133,7 @@ public final class MessagingDomain implements Domain {
                 this::areOthersAway,
                 context.platform().clock());
         context.services()
-                .find(Cluster.class)
+                .find(ClusterManager.class)
                 .ifPresent(cluster -> service.spread(() -> others(cluster)));
         context.services().find(PeerCalls.class).ifPresent(calls -> reach(calls, groups.nodeId()));
         if (!messaging.start(groups, service, topology::onChange, READY)) {
@@ -141,7 +141,7 @@ public final class MessagingDomain implements Domain {
                     "the queues were not ready within " + READY.toSeconds() + " s: see the log");
         }
         NodeServices services = context.services();
-        services.find(Questions.class).ifPresent(messaging::share);
+        services.find(PeerRpc.class).ifPresent(messaging::share);
         // The log starts after messaging.
         messaging.topics().from(() -> services.find(TopicRecords.class).orElse(null));
         services.register(Messaging.class, messaging);
@@ -149,33 +149,33 @@ public final class MessagingDomain implements Domain {
     }
 
     /// Nodes that were members and do not come back.
-    private static Set<Integer> removed(Cluster cluster) {
+    private static Set<Integer> removed(ClusterManager cluster) {
         Set<Integer> former = new TreeSet<>(cluster.members().former().keySet());
         former.removeAll(cluster.members().byNode().keySet());
         return former;
     }
 
-    private static Set<Integer> others(Cluster cluster) {
+    private static Set<Integer> others(ClusterManager cluster) {
         return cluster.members().byNode().keySet().stream()
-                .filter(cluster::answers)
+                .filter(cluster::isReachable)
                 .collect(Collectors.toSet());
     }
 
     private void reach(PeerCalls calls, int self) {
-        Optional<Cluster> cluster = context.services().find(Cluster.class);
+        Optional<ClusterManager> cluster = context.services().find(ClusterManager.class);
         messaging.reach(
                 calls,
                 CallKind.QUEUES,
                 () -> cluster.map(known -> known.members().byNode().keySet()).orElse(Set.of()),
                 self,
-                node -> cluster.map(known -> known.answers(node)).orElse(false),
+                node -> cluster.map(known -> known.isReachable(node)).orElse(false),
                 node -> cluster.map(known -> known.nameOf(node)).orElse("" + node),
                 Duration.ofMillis(context.settings().number(LEADER_TIMEOUT.key())));
         cluster.ifPresent(known -> messaging.forgetQueuesOf(() -> removed(known)));
     }
 
     @Override
-    public void measure(MetricRegistry meters) {
+    public void registerMetrics(MetricRegistry meters) {
         MessagingFigures.register(messaging, totals, meters);
     }
 

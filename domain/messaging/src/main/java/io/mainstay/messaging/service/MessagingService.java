@@ -1,17 +1,17 @@
 package io.mainstay.messaging.service;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.blocks.IndexFiles;
+import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.messaging.api.Clients;
 import io.mainstay.messaging.api.FarReplies;
 import io.mainstay.messaging.api.MessageCounts;
@@ -163,7 +163,7 @@ public final class MessagingService
     }
 
     private QueueMachine machine(int group) {
-        QueueMachine machine = new QueueMachine(new IndexFiles(platform, group), memory);
+        QueueMachine machine = new QueueMachine(new FileBlockStore(platform, group), memory);
         machine.names(this::nameOf);
         return machine;
     }
@@ -181,7 +181,7 @@ public final class MessagingService
         topology = served;
         List<RaftGroup> groups =
                 all.hosted().stream().filter(group -> machines.containsKey(group.id())).toList();
-        all.left().forEach(this::forgetIndexes);
+        all.removedGroupIds().forEach(this::forgetIndexes);
         readers = new WorkerPool(platform.threads(), "mainstay-reader", READERS);
         ProposalBuffers buffers = new ProposalBuffers();
         Uploads uploads = new Uploads(platform.random().nextLong());
@@ -238,7 +238,7 @@ public final class MessagingService
     }
 
     /// Knows numbers of queues that other nodes lead from here on, and tells those of its own; changes of the topology are answered when all show them. After the start.
-    void share(Questions questions) {
+    void share(PeerRpc questions) {
         replies = new PassedReplies(questions, platform.random().nextLong());
         clients.know(new FarClients(questions, clients, nodes.reached(), nodes.names()));
         TopologyEverywhere shared = new TopologyEverywhere(topology(), questions, nodes.reached());
@@ -294,7 +294,7 @@ public final class MessagingService
 
     private void forgetIndexes(int group) {
         try {
-            IndexFiles.deleteAll(platform.disk(), group);
+            FileBlockStore.deleteAll(platform.disk(), group);
         } catch (IOException e) {
             LOG.warn(
                     "queue indexes of a raft group that has left this node could not be deleted",
@@ -330,13 +330,13 @@ public final class MessagingService
         }
 
         @Override
-        public void gained(int term) {
+        public void onLeadershipGained(int term) {
             terms.put(group, term);
             dispatcher.gained();
         }
 
         @Override
-        public void lost(int term) {
+        public void onLeadershipLost(int term) {
             dispatcher.lost();
             OtherNodes elsewhere = others;
             if (elsewhere != null) {
@@ -436,7 +436,7 @@ public final class MessagingService
     @Override
     public @Nullable QueuePlace place(QueueView queue) {
         Door door = hosted.find(queue.group());
-        int home = GroupKind.home(queue.group());
+        int home = GroupKind.ownerNode(queue.group());
         if (nodes.isAlone() || door == null && home < 0) {
             return null;
         }
@@ -485,7 +485,7 @@ public final class MessagingService
 
     @Override
     public void control(
-            int group, List<QueueCommand> commands, Durability level, Consumer<Outcome> done) {
+            int group, List<QueueCommand> commands, Durability level, Consumer<ProposalOutcome> done) {
         hosted.get(group).ingress().control(commands, level, done);
     }
 
@@ -567,7 +567,7 @@ public final class MessagingService
         }
         LocalSession here =
                 new LocalSession(hosted.get(group).ingress(), dispatcher(group), executor);
-        return elsewhere == null || GroupKind.home(group) > 0
+        return elsewhere == null || GroupKind.ownerNode(group) > 0
                 ? here
                 : elsewhere.leader(group, here, executor, () -> nodes.isAlone());
     }
@@ -595,7 +595,7 @@ public final class MessagingService
     private boolean isOwn(int group) {
         Door door = hosted.find(group);
         return door != null
-                && (GroupKind.home(group) > 0
+                && (GroupKind.ownerNode(group) > 0
                         || nodes.isAlone()
                         || door.group().status().voters().equals(List.of(nodes.self())));
     }

@@ -2,8 +2,8 @@ package io.mainstay.messaging.service;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.question.Question;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.messaging.api.FarReplies;
 import io.mainstay.messaging.message.StoredMessage;
 
@@ -30,11 +30,11 @@ final class PassedReplies implements FarReplies {
 
     private record Begun(int node, long reply) {}
 
-    private static final Question<Piece, Boolean> REPLY =
-            new Question<>(
-                    Question.Numbers.MESSAGING_REPLY,
-                    Question.PATIENCE_MS,
-                    new Question.Form<>() {
+    private static final RpcMethod<Piece, Boolean> REPLY =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MESSAGING_REPLY,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    new RpcMethod.Codec<>() {
                         @Override
                         public ByteBuffer write(Piece piece) {
                             byte[] bytes = new byte[piece.bytes.remaining()];
@@ -54,13 +54,13 @@ final class PassedReplies implements FarReplies {
                                     in.number(), in.text(), in.flag(), ByteBuffer.wrap(in.bytes()));
                         }
                     },
-                    Question.TAKEN);
+                    RpcMethod.ACK);
 
-    private static final Question<String, Boolean> FIND =
-            new Question<>(
-                    Question.Numbers.MESSAGING_REPLIES,
-                    Question.PATIENCE_MS,
-                    new Question.Form<>() {
+    private static final RpcMethod<String, Boolean> FIND =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MESSAGING_REPLIES,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    new RpcMethod.Codec<>() {
                         @Override
                         public ByteBuffer write(String name) {
                             return new FieldWriter(300).text(name).finish();
@@ -71,7 +71,7 @@ final class PassedReplies implements FarReplies {
                             return new FieldReader(bytes).text();
                         }
                     },
-                    new Question.Form<>() {
+                    new RpcMethod.Codec<>() {
                         @Override
                         public ByteBuffer write(Boolean there) {
                             return new FieldWriter(1).flag(there).finish();
@@ -83,7 +83,7 @@ final class PassedReplies implements FarReplies {
                         }
                     });
 
-    private final Questions questions;
+    private final PeerRpc questions;
     private final AtomicLong replies;
 
     /// Guarded by itself.
@@ -97,14 +97,14 @@ final class PassedReplies implements FarReplies {
             };
 
     /// @param random where numbers of this process begin
-    PassedReplies(Questions questions, long random) {
+    PassedReplies(PeerRpc questions, long random) {
         this.questions = questions;
         this.replies = new AtomicLong(random >>> 2);
     }
 
     @Override
     public int here() {
-        return questions.link().self();
+        return questions.transport().self();
     }
 
     @Override
@@ -146,13 +146,13 @@ final class PassedReplies implements FarReplies {
             int length = Math.min(PIECE_BYTES, bytes.remaining());
             ByteBuffer piece = bytes.slice(bytes.position(), length);
             bytes.position(bytes.position() + length);
-            questions.ask(
+            questions.call(
                     node, REPLY, new Piece(reply, name, !bytes.hasRemaining(), piece), taken -> {});
         }
     }
 
     @Override
     public void find(int node, String name, Consumer<Boolean> done) {
-        questions.ask(node, FIND, name, there -> done.accept(there.orElse(false)));
+        questions.call(node, FIND, name, there -> done.accept(there.orElse(false)));
     }
 }

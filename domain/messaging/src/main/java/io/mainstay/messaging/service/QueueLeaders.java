@@ -35,7 +35,7 @@ final class QueueLeaders implements KnownCluster {
             GroupStatus status = door.group().status();
             return status.leader() < 0 ? null : new Leader(status.leader(), status.term());
         }
-        int home = GroupKind.home(group);
+        int home = GroupKind.ownerNode(group);
         if (home > 0) {
             return new Leader(home, 0);
         }

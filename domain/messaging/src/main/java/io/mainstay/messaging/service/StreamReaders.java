@@ -1,6 +1,6 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.queue.remote.QueueFigures;
 
@@ -21,7 +21,7 @@ final class StreamReaders {
     /// Knows those of other nodes from here on, and tells them its own.
     ///
     /// @return to be [refreshed][FarFigures#refresh] every some seconds
-    FarFigures share(Questions questions) {
+    FarFigures share(PeerRpc questions) {
         FarFigures others = new FarFigures(questions, QueueFigures.READ, () -> new TreeMap<>(here));
         elsewhere = others;
         return others;

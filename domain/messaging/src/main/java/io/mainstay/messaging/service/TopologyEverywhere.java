@@ -1,7 +1,7 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.question.Question;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
@@ -30,11 +30,11 @@ final class TopologyEverywhere implements Topology {
     /// A node that hangs holds up changes for so long, once.
     private static final long PATIENCE_MS = 1_000;
 
-    private static final Question<Long, Boolean> SHOWN =
-            new Question<>(
-                    Question.Numbers.MESSAGING_TOPOLOGY,
+    private static final RpcMethod<Long, Boolean> SHOWN =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MESSAGING_TOPOLOGY,
                     PATIENCE_MS,
-                    new Question.Form<>() {
+                    new RpcMethod.Codec<>() {
                         @Override
                         public ByteBuffer write(Long revision) {
                             return ByteBuffer.allocate(Long.BYTES).putLong(0, revision);
@@ -45,13 +45,13 @@ final class TopologyEverywhere implements Topology {
                             return bytes.getLong();
                         }
                     },
-                    Question.TAKEN);
+                    RpcMethod.ACK);
 
     /// Questions that wait here; beyond that their nodes wait for their patience.
     private static final int MOST_ASKED = 1_000;
 
     private final Topology served;
-    private final Questions questions;
+    private final PeerRpc questions;
     private final IntPredicate reached;
 
     /// Nodes that did not answer the last time.
@@ -73,7 +73,7 @@ final class TopologyEverywhere implements Topology {
 
     /// @param served the topology as this node applies it
     /// @param reached whether a node can be
-    TopologyEverywhere(Topology served, Questions questions, IntPredicate reached) {
+    TopologyEverywhere(Topology served, PeerRpc questions, IntPredicate reached) {
         this.served = served;
         this.questions = questions;
         this.reached = reached;
@@ -155,7 +155,7 @@ final class TopologyEverywhere implements Topology {
 
     private void ask() {
         long revision = view().revision();
-        List<Integer> others = questions.link().others().stream().filter(reached::test).toList();
+        List<Integer> others = questions.transport().others().stream().filter(reached::test).toList();
         AtomicInteger open = new AtomicInteger(1);
         Runnable said =
                 () -> {
@@ -168,7 +168,7 @@ final class TopologyEverywhere implements Topology {
             if (waits) {
                 open.incrementAndGet();
             }
-            questions.ask(
+            questions.call(
                     node,
                     SHOWN,
                     revision,

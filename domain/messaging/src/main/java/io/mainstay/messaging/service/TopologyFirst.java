@@ -1,6 +1,6 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.messaging.queue.ingress.CommandLog;
@@ -41,7 +41,7 @@ final class TopologyFirst implements RaftGroup.LeadershipListener, CommandLog {
     }
 
     @Override
-    public void gained(int newTerm) {
+    public void onLeadershipGained(int newTerm) {
         term = newTerm;
         read();
     }
@@ -54,7 +54,7 @@ final class TopologyFirst implements RaftGroup.LeadershipListener, CommandLog {
     private void known(int read) {
         if (read == term && !told) {
             told = true;
-            served.gained(term);
+            served.onLeadershipGained(term);
             // Behind what it wrote into the log: queues that are new there.
             serves = true;
             settled();
@@ -62,12 +62,12 @@ final class TopologyFirst implements RaftGroup.LeadershipListener, CommandLog {
     }
 
     @Override
-    public void lost(int oldTerm) {
+    public void onLeadershipLost(int oldTerm) {
         serves = false;
         term = NOT_LED;
         if (told) {
             told = false;
-            served.lost(oldTerm);
+            served.onLeadershipLost(oldTerm);
         }
         settled();
     }
@@ -107,9 +107,9 @@ final class TopologyFirst implements RaftGroup.LeadershipListener, CommandLog {
             group.propose(proposal);
         } else {
             proposal.completion()
-                    .completed(
-                            new Outcome.Refused(
-                                    Outcome.Reason.NOT_LEADER,
+                    .onComplete(
+                            new ProposalOutcome.Rejected(
+                                    ProposalOutcome.Reason.NOT_LEADER,
                                     "the queues of raft group "
                                             + group.name()
                                             + " are not served by this node"));

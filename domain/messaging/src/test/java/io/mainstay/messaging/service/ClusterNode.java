@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.MovedState;
+import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.journal.JournalConfig;
@@ -73,7 +73,7 @@ final class ClusterNode implements AutoCloseable {
                         first == null
                                 ? config
                                 : config.joining(
-                                        new RaftGroupsConfig.Joined(
+                                        new RaftGroupsConfig.JoinInfo(
                                                 first.groups.clusterId(), directoryId(id), 1),
                                         id,
                                         0),
@@ -84,7 +84,7 @@ final class ClusterNode implements AutoCloseable {
                                         group.kind() == GroupKind.META
                                                 ? machine
                                                 : messaging.machineFor(group)),
-                        MovedState.NONE,
+                        StateMigration.NONE,
                         link);
     }
 

@@ -3,7 +3,7 @@ package io.mainstay.messaging.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.question.InProcessNodes;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.messaging.api.Clients;
 import io.mainstay.messaging.api.Clients.ChannelInfo;
 import io.mainstay.messaging.api.Clients.ClientConnection;
@@ -128,7 +128,7 @@ class FarClientsTest {
 
     private FarClients clients(int node, Clients own) {
         return new FarClients(
-                new Questions(nodes.link(node)), own, any -> true, number -> "node " + number);
+                new PeerRpc(nodes.link(node)), own, any -> true, number -> "node " + number);
     }
 
     private List<ClientConnection> seen() {
@@ -184,8 +184,8 @@ class FarClientsTest {
 
     @Test
     void ofANodeThatDoesNotKnowTheQuestionThereAreNone() {
-        Questions old = new Questions(nodes.link(2));
-        assertThat(old.link().self()).isEqualTo(2);
+        PeerRpc old = new PeerRpc(nodes.link(2));
+        assertThat(old.transport().self()).isEqualTo(2);
         assertThat(seen()).isEmpty();
     }
 }

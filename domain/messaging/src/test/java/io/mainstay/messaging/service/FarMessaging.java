@@ -40,10 +40,10 @@ final class FarMessaging implements GroupDoors, AutoCloseable {
     private static final PeerLink.Receiver NO_RAFT =
             new PeerLink.Receiver() {
                 @Override
-                public void received(int node, ByteBuffer frame) {}
+                public void onFrame(int node, ByteBuffer frame) {}
 
                 @Override
-                public void ended(int node) {}
+                public void onDisconnected(int node) {}
             };
 
     /// Longer than any pause of this machine; one test waits for its end.
@@ -84,7 +84,7 @@ final class FarMessaging implements GroupDoors, AutoCloseable {
     }
 
     private static InetSocketAddress listen(TcpPeerLink link, int node) throws IOException {
-        link.begin(node, "queues", NO_RAFT);
+        link.start(node, "queues", NO_RAFT);
         return link.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 

@@ -172,7 +172,7 @@ class PoisonedGroupTest {
                                     .isEqualTo(
                                             "queue 'durable' in vhost '/' is down or inaccessible: its raft group 1 is out of service");
                         });
-        assertThat(groups.group(1).staysFenced()).isTrue();
+        assertThat(groups.group(1).isPermanentlyFenced()).isTrue();
         CompletableFuture<CountOutcome> deleted = new CompletableFuture<>();
         eventLoop.execute(() -> session.delete(durable, false, false, deleted::complete));
         assertThat(deleted.get(60, TimeUnit.SECONDS)).isInstanceOf(CountOutcome.Refused.class);

@@ -2,8 +2,8 @@ package io.mainstay.messaging.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.question.QuestionLink;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcTransport;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
@@ -62,7 +62,7 @@ class TopologyEverywhereTest {
     }
 
     /// One other node, which answers when the test says so.
-    private static final class OneOther implements QuestionLink {
+    private static final class OneOther implements RpcTransport {
         final Queue<CompletableFuture<ByteBuffer>> asked = new ArrayDeque<>();
 
         @Override
@@ -76,7 +76,7 @@ class TopologyEverywhereTest {
         }
 
         @Override
-        public CompletionStage<ByteBuffer> ask(int node, ByteBuffer request, Duration timeout) {
+        public CompletionStage<ByteBuffer> call(int node, ByteBuffer request, Duration timeout) {
             CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
             asked.add(answer);
             return answer;
@@ -89,7 +89,7 @@ class TopologyEverywhereTest {
     private final Here here = new Here();
     private final OneOther other = new OneOther();
     private final TopologyEverywhere everywhere =
-            new TopologyEverywhere(here, new Questions(other), node -> true);
+            new TopologyEverywhere(here, new PeerRpc(other), node -> true);
 
     private CompletableFuture<TopologyOutcome> change() {
         return everywhere.change(new TopologyChange.DeleteVhost("any"));

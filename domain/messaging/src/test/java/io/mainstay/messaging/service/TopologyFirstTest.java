@@ -2,11 +2,11 @@ package io.mainstay.messaging.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.group.Bodies;
+import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
 
@@ -25,7 +25,7 @@ class TopologyFirstTest {
     private static final class SlowGroup implements RaftGroup {
         private final GroupInfo info;
         final Queue<Runnable> readable = new ArrayDeque<>();
-        final Queue<Consumer<Outcome>> unreadable = new ArrayDeque<>();
+        final Queue<Consumer<ProposalOutcome>> unreadable = new ArrayDeque<>();
         final List<Proposal> proposed = new ArrayList<>();
 
         SlowGroup(int id) {
@@ -48,7 +48,7 @@ class TopologyFirstTest {
         }
 
         @Override
-        public void awaitReadable(Runnable ready, Consumer<Outcome> failed) {
+        public void awaitReadable(Runnable ready, Consumer<ProposalOutcome> failed) {
             readable.add(ready);
             unreadable.add(failed);
         }
@@ -59,7 +59,7 @@ class TopologyFirstTest {
         }
 
         @Override
-        public Bodies bodies() {
+        public PayloadStore payloads() {
             throw new UnsupportedOperationException();
         }
 
@@ -74,7 +74,7 @@ class TopologyFirstTest {
         }
 
         @Override
-        public boolean staysFenced() {
+        public boolean isPermanentlyFenced() {
             return false;
         }
 
@@ -85,7 +85,7 @@ class TopologyFirstTest {
     private final SlowGroup meta = new SlowGroup(GroupKind.META.id(1));
     private final SlowGroup queues = new SlowGroup(GroupKind.QUEUES.id(1));
     private final List<String> told = new ArrayList<>();
-    private final List<Outcome> outcomes = new ArrayList<>();
+    private final List<ProposalOutcome> outcomes = new ArrayList<>();
 
     private final TopologyFirst leadership =
             new TopologyFirst(
@@ -93,12 +93,12 @@ class TopologyFirstTest {
                     queues,
                     new RaftGroup.LeadershipListener() {
                         @Override
-                        public void gained(int term) {
+                        public void onLeadershipGained(int term) {
                             told.add("gained " + term);
                         }
 
                         @Override
-                        public void lost(int term) {
+                        public void onLeadershipLost(int term) {
                             told.add("lost " + term);
                         }
                     });
@@ -109,11 +109,11 @@ class TopologyFirstTest {
 
     @Test
     void queuesAreServedWhenTheTopologyIsRead() {
-        leadership.gained(3);
+        leadership.onLeadershipGained(3);
         leadership.propose(message());
         assertThat(told).isEmpty();
         assertThat(queues.proposed).isEmpty();
-        assertThat(outcomes).singleElement().isInstanceOf(Outcome.Refused.class);
+        assertThat(outcomes).singleElement().isInstanceOf(ProposalOutcome.Rejected.class);
         List<String> settled = new ArrayList<>();
         leadership.whenSettled(() -> settled.add("settled"));
         assertThat(settled).isEmpty();
@@ -122,7 +122,7 @@ class TopologyFirstTest {
         assertThat(settled).hasSize(1);
         leadership.propose(message());
         assertThat(queues.proposed).hasSize(1);
-        leadership.lost(3);
+        leadership.onLeadershipLost(3);
         leadership.propose(message());
         assertThat(told).containsExactly("gained 3", "lost 3");
         assertThat(queues.proposed).hasSize(1);
@@ -130,9 +130,9 @@ class TopologyFirstTest {
 
     @Test
     void aReadOfAnEarlierTermCountsForNothing() {
-        leadership.gained(3);
-        leadership.lost(3);
-        leadership.gained(5);
+        leadership.onLeadershipGained(3);
+        leadership.onLeadershipLost(3);
+        leadership.onLeadershipGained(5);
         meta.readable.remove().run();
         assertThat(told).isEmpty();
         meta.readable.remove().run();
@@ -141,9 +141,9 @@ class TopologyFirstTest {
 
     @Test
     void aReadThatFailsIsTriedAgain() {
-        leadership.gained(3);
+        leadership.onLeadershipGained(3);
         meta.readable.remove();
-        meta.unreadable.remove().accept(new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "away"));
+        meta.unreadable.remove().accept(new ProposalOutcome.Rejected(ProposalOutcome.Reason.UNAVAILABLE, "away"));
         assertThat(meta.readable).isEmpty();
         leadership.tick();
         meta.readable.remove().run();

@@ -2,7 +2,7 @@ package io.mainstay.registry.relay;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.question.Question;
+import io.mainstay.kernel.question.RpcMethod;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseView;
 
@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The bytes of the leases of one service: its name once, and why evictions are held only where that is not what stands before.
-public final class LeaseViewsForm implements Question.Form<List<LeaseView>> {
+public final class LeaseViewsForm implements RpcMethod.Codec<List<LeaseView>> {
 
     private static final int LEASE_BYTES = 48;
 

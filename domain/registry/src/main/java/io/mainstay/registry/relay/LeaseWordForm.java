@@ -2,7 +2,7 @@ package io.mainstay.registry.relay;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.question.Question;
+import io.mainstay.kernel.question.RpcMethod;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ProtectionView.Scope;
 import io.mainstay.registry.lease.LeaseCounts;
@@ -19,7 +19,7 @@ import java.util.Map;
 /// beats share service, address and session.
 ///
 /// What a later release adds stands at the end, where this one does not look.
-public final class LeaseWordForm implements Question.Form<LeaseWord> {
+public final class LeaseWordForm implements RpcMethod.Codec<LeaseWord> {
 
     private static final int BEAT_BYTES = 32;
 

@@ -2,13 +2,13 @@ package io.mainstay.registry.relay;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.question.Question;
+import io.mainstay.kernel.question.RpcMethod;
 import io.mainstay.registry.state.ServiceName;
 
 import java.nio.ByteBuffer;
 
 /// The bytes of a service's name: namespace and service.
-public final class ServiceNameForm implements Question.Form<ServiceName> {
+public final class ServiceNameForm implements RpcMethod.Codec<ServiceName> {
 
     @Override
     public ByteBuffer write(ServiceName name) {

@@ -3,7 +3,7 @@ package io.mainstay.registry.service;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.MovedState;
+import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.registry.state.RegistryMachine;
 
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /// Brings the registry out of the groups with queues, where the first releases kept it.
-public final class FormerGroups implements MovedState {
+public final class FormerGroups implements StateMigration {
 
     /// Held the switch of protection.
     private static final int FORMER_SWITCH_GROUP = GroupKind.QUEUES.id(1);
@@ -29,14 +29,14 @@ public final class FormerGroups implements MovedState {
     }
 
     @Override
-    public List<StateMachine<?, ?>> from(GroupInfo group) {
+    public List<StateMachine<?, ?>> sources(GroupInfo group) {
         return group.kind() == GroupKind.QUEUES
                 ? List.of(former.computeIfAbsent(group.id(), _ -> unseen()))
                 : List.of();
     }
 
     @Override
-    public List<StateMachine<?, ?>> into(GroupInfo group) {
+    public List<StateMachine<?, ?>> targets(GroupInfo group) {
         RegistryMachine machine = unseen();
         for (RegistryMachine one : former.values()) {
             machine.takeOver(

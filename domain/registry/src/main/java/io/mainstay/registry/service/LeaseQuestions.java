@@ -1,7 +1,7 @@
 package io.mainstay.registry.service;
 
-import io.mainstay.kernel.question.Question;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.LeaseView;
 import io.mainstay.registry.lease.LeaseSlot;
@@ -18,24 +18,24 @@ import java.util.function.ToIntFunction;
 /// Asks the node that judges a service's leases what it knows, and answers for those that are judged here.
 final class LeaseQuestions {
 
-    private static final Question<ServiceName, List<LeaseView>> LEASES =
-            new Question<>(
-                    Question.Numbers.REGISTRY_LEASES,
-                    Question.PATIENCE_MS,
+    private static final RpcMethod<ServiceName, List<LeaseView>> LEASES =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.REGISTRY_LEASES,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
                     new ServiceNameForm(),
                     new LeaseViewsForm());
 
-    private static final Question<ServiceName, Boolean> RELEASE =
-            new Question<>(
-                    Question.Numbers.REGISTRY_RELEASE,
-                    Question.PATIENCE_MS,
+    private static final RpcMethod<ServiceName, Boolean> RELEASE =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.REGISTRY_RELEASE,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
                     new ServiceNameForm(),
-                    Question.TAKEN);
+                    RpcMethod.ACK);
 
     private final Clock clock;
     private final LeaseTable table;
     private final Leases leases;
-    private final Questions questions;
+    private final PeerRpc questions;
     private final ToIntFunction<ServiceName> leaderOf;
 
     /// @param leaderOf raft id of the node that judges a service, or -1
@@ -43,7 +43,7 @@ final class LeaseQuestions {
             Clock clock,
             LeaseTable table,
             Leases leases,
-            Questions questions,
+            PeerRpc questions,
             ToIntFunction<ServiceName> leaderOf) {
         this.clock = clock;
         this.table = table;
@@ -66,7 +66,7 @@ final class LeaseQuestions {
         if (leases.leads(name)) {
             done.accept(here(name));
         } else {
-            questions.ask(
+            questions.call(
                     leaderOf.applyAsInt(name),
                     LEASES,
                     name,
@@ -81,7 +81,7 @@ final class LeaseQuestions {
         if (leases.leads(name)) {
             leases.release(name, () -> done.accept(true));
         } else {
-            questions.ask(
+            questions.call(
                     leaderOf.applyAsInt(name),
                     RELEASE,
                     name,

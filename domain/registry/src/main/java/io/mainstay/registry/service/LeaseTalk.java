@@ -1,7 +1,7 @@
 package io.mainstay.registry.service;
 
-import io.mainstay.kernel.question.Question;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.Holder;
 import io.mainstay.registry.api.InstanceKey;
@@ -41,15 +41,15 @@ final class LeaseTalk {
     /// Between two words of a node that knows no instance: they only say that it is there.
     private static final long RESTING_MS = 500;
 
-    static final Question<LeaseWord, Boolean> WORD =
-            new Question<>(
-                    Question.Numbers.REGISTRY_LEASE_WORD,
+    static final RpcMethod<LeaseWord, Boolean> WORD =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.REGISTRY_HEARTBEATS,
                     PATIENCE_MS,
                     new LeaseWordForm(),
-                    Question.TAKEN);
+                    RpcMethod.ACK);
 
     private final Clock clock;
-    private final Questions questions;
+    private final PeerRpc questions;
     private final ToIntFunction<ServiceName> groupOf;
     private final Supplier<Map<Integer, Integer>> leadersNow;
     private final LeaseTable table;
@@ -73,7 +73,7 @@ final class LeaseTalk {
     /// @param ticker runs tasks on the ticker's thread before the next decision
     LeaseTalk(
             Clock clock,
-            Questions questions,
+            PeerRpc questions,
             ToIntFunction<ServiceName> groupOf,
             Supplier<Map<Integer, Integer>> leadersNow,
             LeaseTable table,
@@ -90,7 +90,7 @@ final class LeaseTalk {
         this.ticker = ticker;
         this.lastTick = clock.nanoTime();
         this.lastWords = lastTick - RESTING_MS * NANOS;
-        this.isAlone = questions.link().others().isEmpty();
+        this.isAlone = questions.transport().others().isEmpty();
         questions.serve(
                 WORD,
                 (node, word, done) -> {
@@ -108,7 +108,7 @@ final class LeaseTalk {
     }
 
     int self() {
-        return questions.link().self();
+        return questions.transport().self();
     }
 
     boolean isAlone() {
@@ -134,7 +134,7 @@ final class LeaseTalk {
         long now = clock.nanoTime();
         long lateMs = (now - lastTick) / NANOS - LeaseDecider.TICK_MS;
         lastTick = now;
-        Set<Integer> others = questions.link().others();
+        Set<Integer> others = questions.transport().others();
         held.keySet().retainAll(others);
         isAlone = others.isEmpty();
         if (isAlone || table.services().isEmpty() && now - lastWords < RESTING_MS * NANOS) {
@@ -161,7 +161,7 @@ final class LeaseTalk {
                         key -> leaderOf(ServiceName.of(key)))
                 .forEach(
                         (node, word) ->
-                                questions.ask(
+                                questions.call(
                                         node,
                                         WORD,
                                         word,

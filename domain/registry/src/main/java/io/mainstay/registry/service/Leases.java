@@ -1,7 +1,7 @@
 package io.mainstay.registry.service;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.Holder;
@@ -86,8 +86,8 @@ final class Leases {
     /// From here on other nodes are told and heard.
     ///
     /// @param leaders see [LeaseTalk]
-    void start(Questions questions, Supplier<Map<Integer, Integer>> leaders) {
-        report.nameNodesBy(questions.link()::displayName);
+    void start(PeerRpc questions, Supplier<Map<Integer, Integer>> leaders) {
+        report.nameNodesBy(questions.transport()::displayName);
         talk =
                 new LeaseTalk(
                         clock,

@@ -10,12 +10,12 @@ import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.MovedState;
+import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RetiredMachine;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.question.QuestionLink;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcTransport;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.registry.api.Registry;
 import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.push.PushEngine;
@@ -85,7 +85,7 @@ public final class RegistryDomain implements Domain {
     }
 
     @Override
-    public MovedState moved() {
+    public StateMigration movedState() {
         return new FormerGroups(context.placement().placement().services());
     }
 
@@ -93,20 +93,20 @@ public final class RegistryDomain implements Domain {
     public void start(RaftGroups groups) {
         registry.start(
                 context.services()
-                        .find(Questions.class)
-                        .orElseGet(() -> new Questions(QuestionLink.ALONE)));
+                        .find(PeerRpc.class)
+                        .orElseGet(() -> new PeerRpc(RpcTransport.STANDALONE)));
         context.services().register(Registry.class, registry);
         context.services().register(RegistryService.class, registry);
         context.services().register(PushEngine.class, registry.push());
     }
 
     @Override
-    public void opened() {
+    public void onListening() {
         registry.opened();
     }
 
     @Override
-    public void measure(MetricRegistry meters) {
+    public void registerMetrics(MetricRegistry meters) {
         RegistryFigures.register(registry, meters);
     }
 

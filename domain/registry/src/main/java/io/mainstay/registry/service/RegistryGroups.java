@@ -38,7 +38,7 @@ public record RegistryGroups(Supplier<RaftGroups> groups, Supplier<SlotMap> slot
                         group ->
                                 leaders.put(
                                         group.id(),
-                                        group.hearsLeader() ? group.status().leader() : -1));
+                                        group.hasLiveLeader() ? group.status().leader() : -1));
         return leaders;
     }
 

@@ -3,15 +3,15 @@ package io.mainstay.registry.service;
 import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.Unanswered;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.question.QuestionLink;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcTransport;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.registry.api.ChangeOutcome;
@@ -73,10 +73,10 @@ public final class RegistryService implements Registry, AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(LeaseDecider.TICK_MS);
     private static final Duration PRUNE = Duration.ofSeconds(30);
 
-    private static final Unanswered<ChangeOutcome> UNANSWERED =
-            new Unanswered<>() {
+    private static final FailureReplyFactory<ChangeOutcome> UNANSWERED =
+            new FailureReplyFactory<>() {
                 @Override
-                public ChangeOutcome refused(Outcome.Refused refused) {
+                public ChangeOutcome rejected(ProposalOutcome.Rejected refused) {
                     return new Refused(Reason.UNAVAILABLE, refused.message());
                 }
 
@@ -177,13 +177,13 @@ public final class RegistryService implements Registry, AutoCloseable {
 
     /// [#start] of a node without others.
     public void start() {
-        start(new Questions(QuestionLink.ALONE));
+        start(new PeerRpc(RpcTransport.STANDALONE));
     }
 
     /// Begins to take changes. Call when the raft groups are started. No lease ends before [#opened].
     ///
     /// @param toOthers asks the other nodes of the cluster
-    public void start(Questions toOthers) {
+    public void start(PeerRpc toOthers) {
         leases.start(toOthers, groups::leaders);
         questions =
                 new LeaseQuestions(
@@ -220,12 +220,12 @@ public final class RegistryService implements Registry, AutoCloseable {
     private RaftGroup.LeadershipListener leadership(int id) {
         return new RaftGroup.LeadershipListener() {
             @Override
-            public void gained(int term) {
+            public void onLeadershipGained(int term) {
                 leases.gained(id);
             }
 
             @Override
-            public void lost(int term) {
+            public void onLeadershipLost(int term) {
                 leases.lost(id);
             }
         };
@@ -393,7 +393,7 @@ public final class RegistryService implements Registry, AutoCloseable {
             done.accept(new Refused(Reason.UNAVAILABLE, "The registry is starting; try again."));
             return;
         }
-        batcher.decide(RegistryCommandCodec.VERSION, RegistryCommandCodec.encode(evict), done);
+        batcher.proposeFreeing(RegistryCommandCodec.VERSION, RegistryCommandCodec.encode(evict), done);
     }
 
     private void submit(

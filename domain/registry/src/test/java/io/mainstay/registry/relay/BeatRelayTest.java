@@ -2,7 +2,7 @@ package io.mainstay.registry.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.registry.Samples;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceStatus;
@@ -98,7 +98,7 @@ class BeatRelayTest {
         while (told.size() < all + 3_000) {
             LeaseWord word = words(100).getFirst();
             assertThat(word.beats()).isNotEmpty().hasSizeLessThanOrEqualTo(BeatRelay.MOST);
-            assertThat(new LeaseWordForm().write(word).remaining()).isLessThan(Questions.MAX_BYTES);
+            assertThat(new LeaseWordForm().write(word).remaining()).isLessThan(PeerRpc.MAX_BYTES);
             word.beats().forEach(beat -> told.add(beat.key()));
             complete.add(word.complete());
             relay.answered(2, true);

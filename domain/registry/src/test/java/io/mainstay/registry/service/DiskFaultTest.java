@@ -54,7 +54,7 @@ class DiskFaultTest {
         registry =
                 RegistryService.open(
                         platform,
-                        new RegistryGroups(() -> groups, () -> SlotMap.over(GroupKind.SERVICES, 1)),
+                        new RegistryGroups(() -> groups, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
                         RegistryConfig.DEFAULT,
                         Probe.NONE);
         groups =

@@ -1,7 +1,7 @@
 package io.mainstay.registry.service;
 
-import io.mainstay.kernel.question.Question;
-import io.mainstay.kernel.question.QuestionLink;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.RpcTransport;
 import io.mainstay.registry.relay.LeaseWord;
 
 import java.nio.ByteBuffer;
@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
 /// The link of a node that says something else of leases than it should.
 ///
 /// @param spoken makes of a word what is sent
-record FlawedLink(QuestionLink sound, UnaryOperator<LeaseWord> spoken) implements QuestionLink {
+record FlawedLink(RpcTransport sound, UnaryOperator<LeaseWord> spoken) implements RpcTransport {
 
     @Override
     public int self() {
@@ -26,18 +26,18 @@ record FlawedLink(QuestionLink sound, UnaryOperator<LeaseWord> spoken) implement
     }
 
     @Override
-    public CompletionStage<ByteBuffer> ask(int node, ByteBuffer request, Duration timeout) {
+    public CompletionStage<ByteBuffer> call(int node, ByteBuffer request, Duration timeout) {
         int number = request.getInt(request.position());
-        return sound.ask(
+        return sound.call(
                 node,
-                number == Question.Numbers.REGISTRY_LEASE_WORD ? flawed(request) : request,
+                number == RpcMethod.Numbers.REGISTRY_HEARTBEATS ? flawed(request) : request,
                 timeout);
     }
 
     private ByteBuffer flawed(ByteBuffer request) {
         ByteBuffer asked = request.duplicate();
         int number = asked.getInt();
-        var form = LeaseTalk.WORD.question();
+        var form = LeaseTalk.WORD.requestCodec();
         ByteBuffer word = form.write(spoken.apply(form.read(asked.slice())));
         return ByteBuffer.allocate(Integer.BYTES + word.remaining())
                 .putInt(number)

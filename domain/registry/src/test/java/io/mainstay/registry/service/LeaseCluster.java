@@ -1,7 +1,7 @@
 package io.mainstay.registry.service;
 
 import io.mainstay.kernel.question.InProcessNodes;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.sim.SimClock;
 import io.mainstay.registry.Samples;
@@ -92,7 +92,7 @@ final class LeaseCluster {
         final Clock own;
         final LeaseTable table;
         final RegistryMachine machine;
-        final Questions questions;
+        final PeerRpc questions;
         final Leases leases;
         final LeaseQuestions asked;
 
@@ -101,7 +101,7 @@ final class LeaseCluster {
             own = new OwnClock(clock, id);
             table = new LeaseTable(own::nanoTime);
             machine = new RegistryMachine(table);
-            questions = new Questions(new FlawedLink(link.link(id), spoken));
+            questions = new PeerRpc(new FlawedLink(link.link(id), spoken));
             leases =
                     new Leases(
                             own,
@@ -213,8 +213,8 @@ final class LeaseCluster {
     /// It reaches no other node until the link is healed, and its raft groups get another leader.
     void cutOff(int id, int successor) {
         for (int other : nodes.keySet()) {
-            link.cut(id, other);
-            link.cut(other, id);
+            link.partition(id, other);
+            link.partition(other, id);
         }
         for (int group = 0; group < GROUPS; group++) {
             if (leaders.get(group) == id) {
@@ -224,7 +224,7 @@ final class LeaseCluster {
     }
 
     void standStill(int id, boolean now) {
-        link.standStill(id, now);
+        link.setPaused(id, now);
         if (now) {
             still.add(id);
         } else {

@@ -83,8 +83,8 @@ class LeaseClusterTest {
         cluster.run(5_000);
         at(3).forEach(client -> client.isDead = true);
         for (int i = 0; i < 10; i++) {
-            cluster.link.cut(3, 1);
-            cluster.link.cut(3, 2);
+            cluster.link.partition(3, 1);
+            cluster.link.partition(3, 2);
             cluster.run(2_500);
             cluster.link.heal();
             cluster.run(1_000);
@@ -246,8 +246,8 @@ class LeaseClusterTest {
         populate(6, 6, TIGHT);
         for (int i = 0; i < 20; i++) {
             cluster.run(1_000 + 130 * i);
-            cluster.link.cut(2, 1);
-            cluster.link.cut(1, 3);
+            cluster.link.partition(2, 1);
+            cluster.link.partition(1, 3);
             cluster.run(300);
             cluster.link.heal();
         }
@@ -315,7 +315,7 @@ class LeaseClusterTest {
         assertThat(released).containsExactly(true);
         assertThat(cluster.evictedAt).hasSize(9);
 
-        cluster.link.cut(1, 3);
+        cluster.link.partition(1, 3);
         List<List<LeaseView>> none = new ArrayList<>();
         cluster.questions(3).leases(name, none::add);
         cluster.run(2_200);

@@ -85,7 +85,7 @@ final class LeaseTrouble {
             }
             case 1 -> {
                 note("node %d does not reach %d", node, next);
-                cluster.link.cut(node, next);
+                cluster.link.partition(node, next);
             }
             case 2 -> {
                 note("node %d stands still", node);

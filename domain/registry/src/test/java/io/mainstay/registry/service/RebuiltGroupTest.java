@@ -59,7 +59,7 @@ class RebuiltGroupTest {
                 RegistryService.open(
                         platform,
                         new RegistryGroups(
-                                () -> groups, () -> SlotMap.over(GroupKind.SERVICES, DATA_GROUPS)),
+                                () -> groups, () -> SlotMap.evenOver(GroupKind.SERVICES, DATA_GROUPS)),
                         RegistryConfig.DEFAULT,
                         Probe.NONE);
         groups =
@@ -106,7 +106,7 @@ class RebuiltGroupTest {
     }
 
     private static int groupOf(String service) {
-        return SlotMap.over(GroupKind.SERVICES, DATA_GROUPS).groupOf("default", service);
+        return SlotMap.evenOver(GroupKind.SERVICES, DATA_GROUPS).groupOf("default", service);
     }
 
     @Test

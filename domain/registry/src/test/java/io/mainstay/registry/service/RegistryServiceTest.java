@@ -69,7 +69,7 @@ class RegistryServiceTest {
                 RegistryService.open(
                         platform,
                         new RegistryGroups(
-                                () -> groups, () -> SlotMap.over(GroupKind.SERVICES, DATA_GROUPS)),
+                                () -> groups, () -> SlotMap.evenOver(GroupKind.SERVICES, DATA_GROUPS)),
                         RegistryConfig.DEFAULT,
                         Probe.NONE);
         groups =

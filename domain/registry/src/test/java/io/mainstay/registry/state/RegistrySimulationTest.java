@@ -2,9 +2,9 @@ package io.mainstay.registry.state;
 
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.Workload;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.registry.Samples;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceStatus;
@@ -31,13 +31,13 @@ class RegistrySimulationTest {
 
     @Test
     void threeMembersAgreeUnderEveryFault() {
-        Simulations.run(
+        SimulationRunner.run(
                 "domain/registry RegistrySimulationTest#threeMembersAgreeUnderEveryFault",
                 4,
                 Registrations::new);
     }
 
-    private static final class Registrations implements Workload {
+    private static final class Registrations implements SimWorkload {
         private static final Lease LEASE = new Lease(1_000, 3_000);
         private static final InstanceStatus[] STATUSES = InstanceStatus.values();
 

@@ -126,7 +126,7 @@ public final class TransactionCommandCodec {
 
     /// @throws io.mainstay.kernel.group.NewerFormatException if a later release wrote it
     public static TransactionCommand decode(int level, ByteBuffer bytes) {
-        FormatLevel.read(level);
+        FormatLevel.requireSupported(level);
         TransactionReader in = new TransactionReader(bytes);
         int kind = (int) in.number();
         return switch (kind) {

@@ -68,7 +68,7 @@ public final class BranchCalls implements RaftGroup.LeadershipListener {
     }
 
     @Override
-    public synchronized void gained(int term) {
+    public synchronized void onLeadershipGained(int term) {
         leading = true;
         Check.present(machine, "the machine of these calls").open(this::resume);
     }
@@ -88,7 +88,7 @@ public final class BranchCalls implements RaftGroup.LeadershipListener {
     }
 
     @Override
-    public synchronized void lost(int term) {
+    public synchronized void onLeadershipLost(int term) {
         leading = false;
     }
 

@@ -1,10 +1,10 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.Unanswered;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
@@ -51,10 +51,10 @@ final class FirstGroup<R> {
     }
 
     void start(RaftGroups groups) {
-        Unanswered<R> unanswered =
-                new Unanswered<>() {
+        FailureReplyFactory<R> unanswered =
+                new FailureReplyFactory<>() {
                     @Override
-                    public R refused(Outcome.Refused why) {
+                    public R rejected(ProposalOutcome.Rejected why) {
                         return refused.apply(why.message());
                     }
 

@@ -1,11 +1,11 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.Unanswered;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
@@ -37,10 +37,10 @@ final class JobService implements Jobs {
     private static final long MAX_PENDING_BYTES = 16L << 20;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
 
-    private static final Unanswered<JobOutcome> UNANSWERED =
-            new Unanswered<>() {
+    private static final FailureReplyFactory<JobOutcome> UNANSWERED =
+            new FailureReplyFactory<>() {
                 @Override
-                public JobOutcome refused(Outcome.Refused refused) {
+                public JobOutcome rejected(ProposalOutcome.Rejected refused) {
                     return new JobOutcome.Refused(true, refused.message());
                 }
 

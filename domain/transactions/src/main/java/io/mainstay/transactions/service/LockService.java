@@ -2,11 +2,11 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.Unanswered;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.transactions.api.GlobalTransaction;
@@ -50,10 +50,10 @@ final class LockService implements RowLocks {
     /// Slots are shared with queues; this keeps databases from being the names of some.
     private static final String NAMESPACE = "row-locks";
 
-    private static final Unanswered<LockOutcome> UNANSWERED =
-            new Unanswered<>() {
+    private static final FailureReplyFactory<LockOutcome> UNANSWERED =
+            new FailureReplyFactory<>() {
                 @Override
-                public LockOutcome refused(Outcome.Refused refused) {
+                public LockOutcome rejected(ProposalOutcome.Rejected refused) {
                     return new Unavailable(refused.message());
                 }
 

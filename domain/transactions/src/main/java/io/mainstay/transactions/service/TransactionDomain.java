@@ -90,7 +90,7 @@ public final class TransactionDomain implements Domain {
     }
 
     @Override
-    public void opened() {
+    public void onListening() {
         transactions.opened();
         tidying =
                 context.platform()
@@ -105,7 +105,7 @@ public final class TransactionDomain implements Domain {
     }
 
     @Override
-    public void measure(MetricRegistry meters) {
+    public void registerMetrics(MetricRegistry meters) {
         gauge(meters, "open", "Global transactions that have not ended.", Totals::open);
         gauge(meters, "held.up", "Open ones with a call that had no result.", Totals::heldUp);
         gauge(meters, "parked", "Open ones that wait for an operator.", Totals::parked);

@@ -3,9 +3,9 @@ package io.mainstay.transactions.service;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.timer.DueWatch;
+import io.mainstay.kernel.timer.TimerTrigger;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Reason;
@@ -30,10 +30,10 @@ final class TransactionGroup {
     /// Of changes that wait for the log.
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
-    private static final CommandBatcher.Unanswered<TransactionOutcome> UNANSWERED =
-            new CommandBatcher.Unanswered<>() {
+    private static final CommandBatcher.FailureReplyFactory<TransactionOutcome> UNANSWERED =
+            new CommandBatcher.FailureReplyFactory<>() {
                 @Override
-                public TransactionOutcome refused(Outcome.Refused refused) {
+                public TransactionOutcome rejected(ProposalOutcome.Rejected refused) {
                     return new Refused(Reason.UNAVAILABLE, refused.message());
                 }
 
@@ -53,7 +53,7 @@ final class TransactionGroup {
     private record Ways(
             CommandBatcher<TransactionOutcome> adding,
             CommandBatcher<TransactionOutcome> ending,
-            DueWatch due) {}
+            TimerTrigger due) {}
 
     TransactionGroup(Callers callers) {
         calls = new BranchCalls(callers::call, (command, done) -> submit(command, true, done));
@@ -79,7 +79,7 @@ final class TransactionGroup {
                 new Ways(
                         batcher(itsGroup),
                         batcher(itsGroup),
-                        new DueWatch(
+                        new TimerTrigger(
                                 itsGroup,
                                 clock,
                                 Duration.ZERO,
@@ -128,7 +128,7 @@ final class TransactionGroup {
     void changesInTurns(Executor endOfTurn) {
         RaftGroup itsGroup = group;
         if (itsGroup != null) {
-            itsGroup.proposeInTurns(endOfTurn);
+            itsGroup.enableInlineCommit(endOfTurn);
         }
     }
 

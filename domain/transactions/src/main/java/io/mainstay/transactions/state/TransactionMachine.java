@@ -390,7 +390,7 @@ public final class TransactionMachine
         GlobalTransaction changed = turn.settle().result();
         GlobalTransaction old = view.put(changed);
         if (old != null && old.dueMs() != Long.MAX_VALUE) {
-            due.take(old.dueMs(), old.number());
+            due.remove(old.dueMs(), old.number());
         }
         plan(changed);
         if (turn.calls().isEmpty()) {
@@ -405,7 +405,7 @@ public final class TransactionMachine
         if (changed.hasEnded()) {
             ended.add(changed);
         } else if (changed.dueMs() != Long.MAX_VALUE) {
-            due.set(new Timer(changed.dueMs(), changed.number(), 0));
+            due.add(new Timer(changed.dueMs(), changed.number(), 0));
         }
     }
 

@@ -14,7 +14,7 @@ class HomeTest {
 
     private static final String PREFIX = "knötchen-9:8091:";
 
-    private final SlotMap slots = SlotMap.over(GroupKind.QUEUES, 8);
+    private final SlotMap slots = SlotMap.evenOver(GroupKind.QUEUES, 8);
 
     @Test
     void aNameIsTheFirstOfItsNumbersThatBelongsToTheGroup() {

@@ -2,9 +2,9 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.Workload;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.transactions.api.Job;
 import io.mainstay.transactions.job.command.JobCommand;
 import io.mainstay.transactions.job.state.JobMachine;
@@ -19,13 +19,13 @@ class JobSimulationTest {
 
     @Test
     void threeMembersAgreeUnderEveryFault() {
-        Simulations.run(
+        SimulationRunner.run(
                 "domain/transactions JobSimulationTest#threeMembersAgreeUnderEveryFault",
                 3,
                 Schedules::new);
     }
 
-    private static final class Schedules implements Workload {
+    private static final class Schedules implements SimWorkload {
 
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {

@@ -62,7 +62,7 @@ final class SimulatedBranches {
                 long there = host.random().nextLong(fate == 0 ? 300 * MS : 5 * MS);
                 boolean[] answered = {false};
                 if (fate != 1) {
-                    host.outside(
+                    host.scheduleExternal(
                             there,
                             () -> {
                                 CallResult result =
@@ -91,7 +91,7 @@ final class SimulatedBranches {
             boolean[] answered,
             CallResult result,
             Consumer<CallResult> done) {
-        host.in(
+        host.schedule(
                 nanos,
                 () -> {
                     if (!answered[0]) {

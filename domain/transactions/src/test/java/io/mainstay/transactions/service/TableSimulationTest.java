@@ -2,9 +2,9 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.Workload;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.transactions.api.Discrepancy;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
 import io.mainstay.transactions.finding.command.FindingCommand;
@@ -23,13 +23,13 @@ class TableSimulationTest {
 
     @Test
     void threeMembersAgreeUnderEveryFault() {
-        Simulations.run(
+        SimulationRunner.run(
                 "domain/transactions TableSimulationTest#threeMembersAgreeUnderEveryFault",
                 3,
                 Tables::new);
     }
 
-    private static final class Tables implements Workload {
+    private static final class Tables implements SimWorkload {
 
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {

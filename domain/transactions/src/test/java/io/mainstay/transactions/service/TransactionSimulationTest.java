@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.CallResult;
@@ -30,7 +30,7 @@ class TransactionSimulationTest {
 
     @Test
     void everyTransactionEndsWhole() {
-        Simulations.run(
+        SimulationRunner.run(
                 "domain/transactions TransactionSimulationTest#everyTransactionEndsWhole",
                 5,
                 3,
@@ -41,7 +41,7 @@ class TransactionSimulationTest {
     private static String found(
             boolean barrier, UnaryOperator<BranchCaller> way, UnaryOperator<RaftGroup> door) {
         return String.valueOf(
-                Simulations.firstFailure(
+                SimulationRunner.firstFailure(
                         SEEDS_FOR_A_BUG,
                         3,
                         TransactionSimulationTest::faults,

@@ -7,7 +7,7 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.Workload;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.transactions.api.Branch;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
@@ -44,7 +44,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /// Transactions on the nodes of a simulation: machine, calls and timers of production, with clients who decide this and that about few transactions.
-final class TransactionWorkload implements Workload {
+final class TransactionWorkload implements SimWorkload {
 
     private static final long TICK_NANOS = 10_000_000;
 
@@ -102,7 +102,7 @@ final class TransactionWorkload implements Workload {
                     services.call(call, done);
                     return;
                 }
-                host.in(
+                host.schedule(
                         TICK_NANOS,
                         () -> {
                             Check.present(byHost.get(host), "a host without transactions")
@@ -119,7 +119,7 @@ final class TransactionWorkload implements Workload {
     }
 
     @Override
-    public void started(SimHost host) {
+    public void onNodeStarted(SimHost host) {
         byHost.getOrDefault(host, Map.of())
                 .forEach(
                         (group, its) -> {
@@ -202,10 +202,10 @@ final class TransactionWorkload implements Workload {
     }
 
     @Override
-    public boolean settled() {
+    public boolean isSettled() {
         int seen = 0;
         for (Map.Entry<SimHost, Map<Integer, TransactionGroup>> host : byHost.entrySet()) {
-            if (!host.getKey().lives()) {
+            if (!host.getKey().isAlive()) {
                 continue;
             }
             for (TransactionGroup group : host.getValue().values()) {
@@ -220,7 +220,7 @@ final class TransactionWorkload implements Workload {
         require(seen > 0, "there was no transaction");
         byHost.forEach(
                 (host, groups) -> {
-                    if (host.lives()) {
+                    if (host.isAlive()) {
                         groups.values()
                                 .forEach(its -> its.view().all().forEach(branches::requireWhole));
                     }
@@ -229,11 +229,11 @@ final class TransactionWorkload implements Workload {
     }
 
     @Override
-    public String unsettled() {
+    public String describePendingWork() {
         StringBuilder left = new StringBuilder();
         byHost.forEach(
                 (host, groups) -> {
-                    if (host.lives()) {
+                    if (host.isAlive()) {
                         groups.values().stream()
                                 .flatMap(its -> its.view().all().stream())
                                 .filter(each -> !each.hasEnded())

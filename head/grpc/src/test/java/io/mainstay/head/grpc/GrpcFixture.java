@@ -41,7 +41,7 @@ final class GrpcFixture implements AutoCloseable {
         registry =
                 RegistryService.open(
                         platform,
-                        new RegistryGroups(opened::get, () -> SlotMap.over(GroupKind.SERVICES, 1)),
+                        new RegistryGroups(opened::get, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
                         RegistryConfig.DEFAULT,
                         Probe.NONE);
         AccessMachine users = new AccessMachine();

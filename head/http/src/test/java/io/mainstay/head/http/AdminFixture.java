@@ -109,7 +109,7 @@ final class AdminFixture implements AutoCloseable {
         registry =
                 RegistryService.open(
                         platform,
-                        new RegistryGroups(opened::get, () -> SlotMap.over(GroupKind.SERVICES, 1)),
+                        new RegistryGroups(opened::get, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
                         RegistryConfig.DEFAULT,
                         Probe.NONE);
         AccessMachine users = new AccessMachine();

@@ -38,7 +38,7 @@ final class SimulatedLine {
     private void turns() {
         turn();
         if (!isOver) {
-            host.in(TURN, this::turns);
+            host.schedule(TURN, this::turns);
         }
     }
 
@@ -65,12 +65,12 @@ final class SimulatedLine {
 
     private void arrives(Runnable what) {
         hereAt = Math.max(hereAt, host.nanos() + host.random().nextLong(2 * MS));
-        host.outside(hereAt - host.nanos(), what);
+        host.scheduleExternal(hereAt - host.nanos(), what);
     }
 
     void send(ByteBuf frame) {
         thereAt = Math.max(thereAt, host.nanos() + host.random().nextLong(2 * MS));
-        host.in(
+        host.schedule(
                 thereAt - host.nanos(),
                 () -> {
                     if (!isOver && channel.isOpen()) {
@@ -84,7 +84,7 @@ final class SimulatedLine {
 
     /// The client has gone; the node notices later.
     void drop() {
-        host.in(
+        host.schedule(
                 host.random().nextLong(50 * MS),
                 () -> {
                     isOver = true;

@@ -8,8 +8,8 @@ import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.watch.Watches;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.question.QuestionLink;
-import io.mainstay.kernel.question.Questions;
+import io.mainstay.kernel.question.RpcTransport;
+import io.mainstay.kernel.question.PeerRpc;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,14 +36,14 @@ final class SimulatedServer {
         this.host = host;
     }
 
-    void start(int group, QuestionLink link) {
+    void start(int group, RpcTransport link) {
         CoordinationService service =
                 new CoordinationService(
                         host.platform(),
                         machine,
                         watches,
                         host.group(group),
-                        new Questions(link),
+                        new PeerRpc(link),
                         1,
                         new CoordinationLimits(100, SESSION_MS, 1 << 20, 1_000, 60_000),
                         new TreeMemoryLimit(Long.MAX_VALUE, () -> 0));
@@ -85,6 +85,6 @@ final class SimulatedServer {
 
     /// `null`: it does not listen.
     @Nullable ZooKeeperHead head() {
-        return host.lives() ? head : null;
+        return host.isAlive() ? head : null;
     }
 }

@@ -107,7 +107,7 @@ final class SimulatedWireClient {
             if (random.nextInt(4) == 0) {
                 connect(now);
             }
-        } else if (server == null || !server.host.lives() || now - heardAt > SILENCE) {
+        } else if (server == null || !server.host.isAlive() || now - heardAt > SILENCE) {
             leave();
         } else if (random.nextInt(200) == 0 && !shared.isQuiet) {
             leave();

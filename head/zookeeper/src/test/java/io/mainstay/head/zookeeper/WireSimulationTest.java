@@ -7,10 +7,10 @@ import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.Workload;
-import io.mainstay.kernel.question.SimulatedLinks;
+import io.mainstay.kernel.group.SimWorkload;
+import io.mainstay.kernel.question.SimulatedRpcNetwork;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,7 @@ class WireSimulationTest {
     @Test
     void noWatchIsLostAndNobodySeesThePast() {
         Wire sum = new Wire();
-        Simulations.run(
+        SimulationRunner.run(
                 "head/zookeeper WireSimulationTest#noWatchIsLostAndNobodySeesThePast",
                 3,
                 3,
@@ -40,7 +40,7 @@ class WireSimulationTest {
 
     /// The clients of one tree, and its nodes.
     private static final class Tree {
-        final SimulatedLinks links = new SimulatedLinks();
+        final SimulatedRpcNetwork links = new SimulatedRpcNetwork();
         final TreeMap<Integer, SimulatedServer> servers = new TreeMap<>();
         final SimulatedWireClient.Shared shared = new SimulatedWireClient.Shared();
         final List<SimulatedWireClient> clients = new ArrayList<>();
@@ -51,7 +51,7 @@ class WireSimulationTest {
                         new SimulatedWireClient(
                                 shared, () -> List.copyOf(servers.values()), host.random());
                 clients.add(client);
-                client.step(host.nanos(), host::outside);
+                client.step(host.nanos(), host::scheduleExternal);
             }
         }
 
@@ -60,7 +60,7 @@ class WireSimulationTest {
         }
     }
 
-    private static final class Wire implements Workload {
+    private static final class Wire implements SimWorkload {
 
         private final Wire sum;
         private final TreeMap<Integer, Tree> trees = new TreeMap<>();
@@ -83,7 +83,7 @@ class WireSimulationTest {
         }
 
         @Override
-        public void started(SimHost host) {
+        public void onNodeStarted(SimHost host) {
             trees.forEach(
                     (group, tree) -> {
                         SimulatedServer server = tree.servers.get(host.node());
@@ -111,12 +111,12 @@ class WireSimulationTest {
         }
 
         @Override
-        public void healed() {
+        public void onHealed() {
             trees.values().forEach(tree -> tree.shared.isQuiet = true);
         }
 
         @Override
-        public boolean settled() {
+        public boolean isSettled() {
             if (!trees.values().stream().allMatch(Tree::allKnow)) {
                 return false;
             }
@@ -130,7 +130,7 @@ class WireSimulationTest {
         }
 
         @Override
-        public String unsettled() {
+        public String describePendingWork() {
             StringBuilder waiting = new StringBuilder();
             trees.forEach(
                     (group, tree) ->

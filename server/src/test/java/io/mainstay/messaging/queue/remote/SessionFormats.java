@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.kernel.group.Durability;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.message.PublishId;
@@ -31,7 +31,7 @@ public final class SessionFormats {
                                     List.of(
                                             new Tell.Proposed(
                                                     1,
-                                                    new Outcome.Applied(
+                                                    new ProposalOutcome.Applied(
                                                             2,
                                                             List.of(
                                                                     (Object[])

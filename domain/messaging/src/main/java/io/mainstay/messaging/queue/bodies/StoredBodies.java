@@ -28,7 +28,7 @@ public final class StoredBodies {
 
     /// A message that is still in memory, or `null`. Any thread.
     public @Nullable ByteBuffer cached(Entry entry) {
-        return entry.isLarge() ? null : group.bodies().cached(entry.address(), entry.bytes());
+        return entry.isLarge() ? null : group.payloads().cached(entry.address(), entry.bytes());
     }
 
     /// Where the body of a large message lies; nothing for others. Apply thread.
@@ -45,14 +45,14 @@ public final class StoredBodies {
     ///
     /// @param pieces what [#piecesOf] gave
     public ByteBuffer load(Entry entry, long[] pieces) throws IOException {
-        ByteBuffer first = group.bodies().read(entry.address(), entry.bytes());
+        ByteBuffer first = group.payloads().read(entry.address(), entry.bytes());
         if (pieces.length == 0) {
             return first;
         }
         ByteBuffer whole = ByteBuffer.allocate(entry.bytes() + entry.bodyBytes());
         whole.put(first.duplicate());
         for (int i = 0; i < pieces.length; i += 2) {
-            whole.put(group.bodies().read(pieces[i], (int) pieces[i + 1]));
+            whole.put(group.payloads().read(pieces[i], (int) pieces[i + 1]));
         }
         return whole.flip();
     }

@@ -1,6 +1,6 @@
 package io.mainstay.messaging.queue.delay;
 
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
@@ -24,7 +24,7 @@ public interface DelayPort {
     QueueSession publisher();
 
     /// Sends a command into the log. `done` runs on any thread.
-    void control(QueueCommand command, Consumer<Outcome> done);
+    void control(QueueCommand command, Consumer<ProposalOutcome> done);
 
     /// Runs `work` in a turn. Any thread.
     void submit(Runnable work);

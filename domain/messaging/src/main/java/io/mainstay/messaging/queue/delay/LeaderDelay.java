@@ -1,6 +1,6 @@
 package io.mainstay.messaging.queue.delay;
 
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
@@ -331,11 +331,11 @@ final class LeaderDelay {
                 outcome -> port.submit(() -> settled(keys, outcome)));
     }
 
-    private void settled(long[] keys, Outcome outcome) {
+    private void settled(long[] keys, ProposalOutcome outcome) {
         if (ended) {
             return;
         }
-        if (outcome instanceof Outcome.Applied) {
+        if (outcome instanceof ProposalOutcome.Applied) {
             settling = false;
             for (int i = 1; i < keys.length; i += 2) {
                 forget(keys[i]);

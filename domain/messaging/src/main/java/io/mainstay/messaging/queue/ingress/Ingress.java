@@ -2,7 +2,7 @@ package io.mainstay.messaging.queue.ingress;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
@@ -295,7 +295,7 @@ public final class Ingress {
     ///
     /// @param done told on the apply thread (or here) whether they are applied
     public void control(
-            List<? extends QueueCommand> commands, Durability level, Consumer<Outcome> done) {
+            List<? extends QueueCommand> commands, Durability level, Consumer<ProposalOutcome> done) {
         Proposal proposal = new Proposal(level, done::accept);
         for (QueueCommand command : commands) {
             add(proposal, command);
@@ -319,7 +319,7 @@ public final class Ingress {
             List<TargetedMessage> messages,
             List<? extends QueueCommand> commands,
             Durability level,
-            Consumer<Outcome> done) {
+            Consumer<ProposalOutcome> done) {
         Proposal proposal = new Proposal(level, done::accept);
         if (numbered != null) {
             add(proposal, numbered);
@@ -344,7 +344,7 @@ public final class Ingress {
         }
 
         private void write(Proposal proposal) {
-            write(proposal.begin(MachineId.QUEUES, QueueCommandCodec.VERSION, commandBytes()));
+            write(proposal.addInPlace(MachineId.QUEUES, QueueCommandCodec.VERSION, commandBytes()));
         }
 
         /// Writes the publish command, of [#commandBytes].

@@ -21,7 +21,7 @@ public final class ProposalBuffers {
     private static final int MOST_SMALL = 64;
 
     private final Kept small = new Kept(SMALL_BYTES, MOST_SMALL);
-    private final Kept large = new Kept(Proposal.ROOM_BYTES, MOST_LARGE);
+    private final Kept large = new Kept(Proposal.MAX_BUFFER_BYTES, MOST_LARGE);
 
     /// The one that was given back last, or a new one.
     ///

@@ -2,7 +2,7 @@ package io.mainstay.messaging.queue.ingress;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
@@ -48,13 +48,13 @@ final class PublishBatch implements Proposal.Completion {
 
     /// Adds a command of `bytes`, which fit the [#proposal], and returns where it is to be written at once.
     ByteBuffer begin(int bytes) {
-        if (!proposal.hasRoom(bytes)) {
+        if (!proposal.hasCapacity(bytes)) {
             ByteBuffer larger = buffers.take(Proposal.MAX_BYTES);
             proposal.moveTo(larger);
             buffers.giveBack(room);
             room = larger;
         }
-        return proposal.begin(MachineId.QUEUES, QueueCommandCodec.VERSION, bytes);
+        return proposal.addInPlace(MachineId.QUEUES, QueueCommandCodec.VERSION, bytes);
     }
 
     /// The message was written into the proposal. What is content with memory waits with the others of its batch.
@@ -79,9 +79,9 @@ final class PublishBatch implements Proposal.Completion {
     }
 
     @Override
-    public void completed(Outcome outcome) {
+    public void onComplete(ProposalOutcome outcome) {
         @Nullable List<Object> replies =
-                outcome instanceof Outcome.Applied applied ? applied.replies() : null;
+                outcome instanceof ProposalOutcome.Applied applied ? applied.replies() : null;
         for (int from = 0; from < sinks.size(); ) {
             PublishSink sink = sinks.get(from);
             int to = from + 1;

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.kernel.group.Durability;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.Settled;
@@ -130,9 +130,9 @@ final class CommitStep {
         return bytes;
     }
 
-    static CommitResult result(Outcome outcome) {
+    static CommitResult result(ProposalOutcome outcome) {
         return switch (outcome) {
-            case Outcome.Applied(long _, List<Object> replies) ->
+            case ProposalOutcome.Applied(long _, List<Object> replies) ->
                     replies.contains(PublishReply.MISSING)
                             ? CommitResult.FORGOTTEN
                             : replies.contains(PublishReply.INCOMPLETE)
@@ -140,10 +140,10 @@ final class CommitStep {
                                     : replies.contains(PublishReply.REFUSED)
                                             ? CommitResult.REFUSED
                                             : CommitResult.DONE;
-            case Outcome.Refused(Outcome.Reason reason, String _) ->
-                    reason == Outcome.Reason.DISK_FULL ? CommitResult.FAILED : CommitResult.AWAY;
-            case Outcome.Unknown _ -> CommitResult.AWAY;
-            case Outcome.Accepted _ -> CommitResult.FAILED;
+            case ProposalOutcome.Rejected(ProposalOutcome.Reason reason, String _) ->
+                    reason == ProposalOutcome.Reason.DISK_FULL ? CommitResult.FAILED : CommitResult.AWAY;
+            case ProposalOutcome.Unknown _ -> CommitResult.AWAY;
+            case ProposalOutcome.Accepted _ -> CommitResult.FAILED;
         };
     }
 

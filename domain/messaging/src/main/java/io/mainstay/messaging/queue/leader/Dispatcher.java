@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.kernel.group.Durability;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.messaging.api.MessageTraces;
 import io.mainstay.messaging.api.OutgoingMessage;
@@ -152,11 +152,11 @@ public final class Dispatcher implements QueueListener, DelayPort {
 
     /// Sends a command into the log at once, beside what is logged at the end of turns. `done` runs on any thread.
     @Override
-    public void control(QueueCommand command, Consumer<Outcome> done) {
+    public void control(QueueCommand command, Consumer<ProposalOutcome> done) {
         control(List.of(command), Durability.QUORUM_FSYNC, done);
     }
 
-    void control(List<QueueCommand> commands, Durability level, Consumer<Outcome> done) {
+    void control(List<QueueCommand> commands, Durability level, Consumer<ProposalOutcome> done) {
         port.control(group.id(), commands, level, done);
     }
 
@@ -347,7 +347,7 @@ public final class Dispatcher implements QueueListener, DelayPort {
             schedule();
         }
         inbox.refuseLate(
-                monotonicMs(), () -> group.staysFenced() || port.isLedElsewhere(group.id()));
+                monotonicMs(), () -> group.isPermanentlyFenced() || port.isLedElsewhere(group.id()));
         copies.tick(monotonicMs());
         return asked || timers.isDue(now + RESTING_MS);
     }

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.kernel.group.Durability;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.MessageTraces;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession;
@@ -44,7 +44,7 @@ public interface DispatcherPort {
     Collection<QueueView> queuesOf(int group);
 
     /// Sends commands that are no messages into the log of a group.
-    void control(int group, List<QueueCommand> commands, Durability level, Consumer<Outcome> done);
+    void control(int group, List<QueueCommand> commands, Durability level, Consumer<ProposalOutcome> done);
 
     /// Publishes to queues of any groups. The listener is told on the apply thread, in a turn of `dispatcher`.
     void publish(

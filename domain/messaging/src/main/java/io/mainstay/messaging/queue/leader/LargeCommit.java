@@ -2,7 +2,7 @@ package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
@@ -99,9 +99,9 @@ final class LargeCommit {
         }
     }
 
-    private void applied(Outcome outcome) {
+    private void applied(ProposalOutcome outcome) {
         underWay--;
-        if (!(outcome instanceof Outcome.Applied)) {
+        if (!(outcome instanceof ProposalOutcome.Applied)) {
             failure = CommitStep.result(outcome);
         }
         goOn();
@@ -157,7 +157,7 @@ final class LargeCommit {
         if (!proposal.fits(bytes)) {
             return false;
         }
-        ByteBuffer target = proposal.begin(MachineId.QUEUES, QueueCommandCodec.VERSION, bytes);
+        ByteBuffer target = proposal.addInPlace(MachineId.QUEUES, QueueCommandCodec.VERSION, bytes);
         QueueCommandCodec.chunkHead(target, process, upload);
         target.put(rest.slice(rest.position(), piece));
         rest.position(rest.position() + piece);
@@ -177,7 +177,7 @@ final class LargeCommit {
     }
 
     private ByteBuffer hold(Proposal proposal, int bytes) {
-        ByteBuffer target = proposal.begin(MachineId.QUEUES, QueueCommandCodec.VERSION, bytes);
+        ByteBuffer target = proposal.addInPlace(MachineId.QUEUES, QueueCommandCodec.VERSION, bytes);
         QueueCommandCodec.heldHead(target, process, transaction);
         held++;
         return target;
@@ -214,7 +214,7 @@ final class LargeCommit {
         }
     }
 
-    private CommitResult result(Outcome outcome) {
+    private CommitResult result(ProposalOutcome outcome) {
         return failure == null ? CommitStep.result(outcome) : failure;
     }
 }

@@ -87,7 +87,7 @@ final class StreamCopies {
     /// @param begin runs in a turn
     /// @param elsewhere runs in its place, on any thread, if this copy is none to read from at the moment
     void begin(StreamOffset from, Runnable begin, Runnable elsewhere) {
-        if (behind || group.staysFenced()) {
+        if (behind || group.isPermanentlyFenced()) {
             elsewhere.run();
             return;
         }
@@ -215,7 +215,7 @@ final class StreamCopies {
         if (!moments.remove(moment)) {
             return;
         }
-        if (group.staysFenced()) {
+        if (group.isPermanentlyFenced()) {
             // There are no turns any more.
             moment.late.run();
         } else {
@@ -233,7 +233,7 @@ final class StreamCopies {
                 ask(moment);
             }
         }
-        if (group.staysFenced()) {
+        if (group.isPermanentlyFenced()) {
             if (read) {
                 // Nobody else is here: there are no turns any more.
                 leave();

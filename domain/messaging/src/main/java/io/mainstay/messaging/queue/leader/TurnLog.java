@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.kernel.group.Durability;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 
@@ -133,9 +133,9 @@ final class TurnLog {
         return settleNow || now - settlingSinceMs >= settleWaitMs;
     }
 
-    private void logged(List<QueueCommand> sent, Outcome outcome) {
+    private void logged(List<QueueCommand> sent, ProposalOutcome outcome) {
         logging = false;
-        if (dispatcher.leading() && !(outcome instanceof Outcome.Applied)) {
+        if (dispatcher.leading() && !(outcome instanceof ProposalOutcome.Applied)) {
             // Nothing is lost by settling twice.
             dispatcher.at(
                     dispatcher.nowMs() + Dispatcher.AGAIN_MS, () -> sent.forEach(this::again));

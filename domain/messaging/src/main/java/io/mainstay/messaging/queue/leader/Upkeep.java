@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.kernel.group.Durability;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.state.QueueMachine;
@@ -32,7 +32,7 @@ final class Upkeep {
                 List.of(new QueueCommand.Open(view.id(), limits.length(), limits.bytes())),
                 view.durable() ? Durability.QUORUM_FSYNC : Durability.LEADER_MEMORY,
                 outcome -> {
-                    if (!(outcome instanceof Outcome.Applied)) {
+                    if (!(outcome instanceof ProposalOutcome.Applied)) {
                         dispatcher.submit(() -> openAgain(view.id()));
                     }
                 });

@@ -2,8 +2,8 @@ package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.Outcome;
-import io.mainstay.kernel.group.Outcome.Reason;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.messaging.queue.ingress.CommandLog;
 import io.mainstay.messaging.queue.state.PublishReply;
@@ -45,7 +45,7 @@ final class FarLog implements CommandLog, FarLine.Hearer {
         int attempts;
 
         /// The leader's final rejection, held until all parcels before this one have a response.
-        Outcome.@Nullable Refused rejection;
+        ProposalOutcome.@Nullable Rejected rejection;
 
         /// Of the latest attempt: answers to earlier ones mean nothing.
         long call;
@@ -75,7 +75,7 @@ final class FarLog implements CommandLog, FarLine.Hearer {
             }
         }
         if (refused) {
-            proposal.completion().completed(away(proposal));
+            proposal.completion().onComplete(away(proposal));
         }
     }
 
@@ -125,15 +125,15 @@ final class FarLog implements CommandLog, FarLine.Hearer {
         List<Runnable> completions = new ArrayList<>(1);
         synchronized (line) {
             Parcel parcel = of(told.call());
-            Outcome outcome = parcel == null ? null : last(parcel, told.outcome());
+            ProposalOutcome outcome = parcel == null ? null : last(parcel, told.outcome());
             if (parcel == null || outcome == null) {
                 return;
             }
-            if (outcome instanceof Outcome.Refused rejection) {
+            if (outcome instanceof ProposalOutcome.Rejected rejection) {
                 parcel.rejection = rejection;
             } else {
                 unanswered.remove(parcel);
-                completions.add(() -> parcel.proposal.completion().completed(outcome));
+                completions.add(() -> parcel.proposal.completion().onComplete(outcome));
             }
             removeRejected(completions);
         }
@@ -147,9 +147,9 @@ final class FarLog implements CommandLog, FarLine.Hearer {
         for (Parcel first = unanswered.peek();
                 first != null && first.rejection != null;
                 first = unanswered.peek()) {
-            Outcome rejection = first.rejection;
+            ProposalOutcome rejection = first.rejection;
             Proposal proposal = unanswered.remove().proposal;
-            completions.add(() -> proposal.completion().completed(rejection));
+            completions.add(() -> proposal.completion().onComplete(rejection));
             removed = true;
         }
         if (removed) {
@@ -167,11 +167,11 @@ final class FarLog implements CommandLog, FarLine.Hearer {
     }
 
     /// What its publishers are told; `null` if it must be sent again.
-    private @Nullable Outcome last(Parcel parcel, Outcome outcome) {
+    private @Nullable ProposalOutcome last(Parcel parcel, ProposalOutcome outcome) {
         return switch (outcome) {
-            case Outcome.Applied(long offset, List<Object> replies) -> {
+            case ProposalOutcome.Applied(long offset, List<Object> replies) -> {
                 if (replies.getFirst() != PublishReply.MISSING) {
-                    yield new Outcome.Applied(offset, replies.subList(1, replies.size()));
+                    yield new ProposalOutcome.Applied(offset, replies.subList(1, replies.size()));
                 }
                 if (parcel == unanswered.peek()) {
                     // The log has lost what came before: that was content with the leader's memory.
@@ -180,7 +180,7 @@ final class FarLog implements CommandLog, FarLine.Hearer {
                 yield null;
             }
             // Of a first attempt nothing can be in the log already.
-            case Outcome.Refused(Reason reason, String _)
+            case ProposalOutcome.Rejected(Reason reason, String _)
                     when reason == Reason.DISK_FULL && parcel.attempts == 1 ->
                     outcome;
             default -> {
@@ -218,15 +218,15 @@ final class FarLog implements CommandLog, FarLine.Hearer {
             sender = lines.name();
             lastNumber = 0;
         }
-        late.forEach(parcel -> parcel.proposal.completion().completed(away(parcel.proposal)));
+        late.forEach(parcel -> parcel.proposal.completion().onComplete(away(parcel.proposal)));
     }
 
     /// What goes to queues that are gone is in no queue, and confirmed.
-    private Outcome away(Proposal proposal) {
+    private ProposalOutcome away(Proposal proposal) {
         if (GroupKind.SCRATCH.has(line.group)) {
-            return new Outcome.Applied(
+            return new ProposalOutcome.Applied(
                     -1, Collections.nCopies(proposal.count(), PublishReply.STORED));
         }
-        return new Outcome.Unknown("nobody has led the queue's raft group for too long");
+        return new ProposalOutcome.Unknown("nobody has led the queue's raft group for too long");
     }
 }

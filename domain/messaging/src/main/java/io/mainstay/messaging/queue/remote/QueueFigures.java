@@ -1,6 +1,6 @@
 package io.mainstay.messaging.queue.remote;
 
-import io.mainstay.kernel.question.Question;
+import io.mainstay.kernel.question.RpcMethod;
 import io.mainstay.messaging.api.QueueStats;
 
 import java.nio.ByteBuffer;
@@ -17,18 +17,18 @@ public record QueueFigures(SortedMap<Long, QueueStats> byQueue, boolean more) {
     private static final int MOST = 4_000;
 
     /// Asks for queues behind an id that the node leads.
-    public static final Question<Long, QueueFigures> LED =
-            question(Question.Numbers.MESSAGING_FIGURES);
+    public static final RpcMethod<Long, QueueFigures> LED =
+            question(RpcMethod.Numbers.MESSAGING_STATS);
 
     /// Asks for streams behind an id that the node has a copy of and that its own clients read there: numbers of these readers.
-    public static final Question<Long, QueueFigures> READ =
-            question(Question.Numbers.MESSAGING_READERS);
+    public static final RpcMethod<Long, QueueFigures> READ =
+            question(RpcMethod.Numbers.MESSAGING_READERS);
 
-    private static Question<Long, QueueFigures> question(int number) {
-        return new Question<>(
+    private static RpcMethod<Long, QueueFigures> question(int number) {
+        return new RpcMethod<>(
                 number,
-                Question.PATIENCE_MS,
-                new Question.Form<>() {
+                RpcMethod.DEFAULT_TIMEOUT_MS,
+                new RpcMethod.Codec<>() {
                     @Override
                     public ByteBuffer write(Long behind) {
                         return ByteBuffer.allocate(Long.BYTES).putLong(0, behind);
@@ -39,7 +39,7 @@ public record QueueFigures(SortedMap<Long, QueueStats> byQueue, boolean more) {
                         return bytes.getLong();
                     }
                 },
-                new Question.Form<>() {
+                new RpcMethod.Codec<>() {
                     @Override
                     public ByteBuffer write(QueueFigures figures) {
                         return figures.write();

@@ -2,7 +2,7 @@ package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
@@ -389,12 +389,12 @@ final class ServedSession {
                 ask ->
                         answer(
                                 ask,
-                                new Outcome.Refused(
-                                        Outcome.Reason.UNAVAILABLE,
+                                new ProposalOutcome.Rejected(
+                                        ProposalOutcome.Reason.UNAVAILABLE,
                                         "a queue is not known here yet")));
     }
 
-    private void answer(Ask.Propose ask, Outcome outcome) {
+    private void answer(Ask.Propose ask, ProposalOutcome outcome) {
         turn(() -> tell(new Tell.Proposed(ask.call(), outcome)));
     }
 

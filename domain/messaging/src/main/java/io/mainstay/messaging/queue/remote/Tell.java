@@ -1,6 +1,6 @@
 package io.mainstay.messaging.queue.remote;
 
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
@@ -29,7 +29,7 @@ sealed interface Tell {
     record Away() implements Tell {}
 
     /// What became of an [Ask.Propose].
-    record Proposed(long call, Outcome outcome) implements Tell {}
+    record Proposed(long call, ProposalOutcome outcome) implements Tell {}
 
     /// The answer to a call.
     sealed interface Answer extends Tell {

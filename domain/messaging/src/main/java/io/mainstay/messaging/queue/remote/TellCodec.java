@@ -2,7 +2,7 @@ package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.NumberedEnum;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.leader.CommitResult;
@@ -77,23 +77,23 @@ final class TellCodec {
             }
             case Tell.Committed(long call, CommitResult result) ->
                     out.number(COMMITTED).number(call).number(result.number());
-            case Tell.Proposed(long call, Outcome outcome) -> {
+            case Tell.Proposed(long call, ProposalOutcome outcome) -> {
                 out.number(PROPOSED).number(call);
                 outcome(out, outcome);
             }
         }
     }
 
-    private static void outcome(SessionWriter out, Outcome outcome) {
+    private static void outcome(SessionWriter out, ProposalOutcome outcome) {
         switch (outcome) {
-            case Outcome.Applied(long offset, List<Object> replies) -> {
+            case ProposalOutcome.Applied(long offset, List<Object> replies) -> {
                 out.number(APPLIED).number(offset).number(replies.size());
                 replies.forEach(reply -> out.number(((PublishReply) reply).number()));
             }
-            case Outcome.Accepted(long offset) -> out.number(ACCEPTED).number(offset);
-            case Outcome.Refused(Outcome.Reason reason, String message) ->
+            case ProposalOutcome.Accepted(long offset) -> out.number(ACCEPTED).number(offset);
+            case ProposalOutcome.Rejected(ProposalOutcome.Reason reason, String message) ->
                     out.number(NOT_TAKEN).number(reason.number()).text(message);
-            case Outcome.Unknown(String message) -> out.number(UNKNOWN).text(message);
+            case ProposalOutcome.Unknown(String message) -> out.number(UNKNOWN).text(message);
         }
     }
 
@@ -135,7 +135,7 @@ final class TellCodec {
         return NumberedEnum.of(Reason.class, in.integer());
     }
 
-    private static Outcome outcome(SessionReader in) {
+    private static ProposalOutcome outcome(SessionReader in) {
         int kind = in.integer();
         return switch (kind) {
             case APPLIED -> {
@@ -144,13 +144,13 @@ final class TellCodec {
                 for (int left = in.count(1); left > 0; left--) {
                     replies.add(NumberedEnum.of(PublishReply.class, in.integer()));
                 }
-                yield new Outcome.Applied(offset, replies);
+                yield new ProposalOutcome.Applied(offset, replies);
             }
-            case ACCEPTED -> new Outcome.Accepted(in.number());
+            case ACCEPTED -> new ProposalOutcome.Accepted(in.number());
             case NOT_TAKEN ->
-                    new Outcome.Refused(
-                            NumberedEnum.of(Outcome.Reason.class, in.integer()), in.text());
-            case UNKNOWN -> new Outcome.Unknown(in.text());
+                    new ProposalOutcome.Rejected(
+                            NumberedEnum.of(ProposalOutcome.Reason.class, in.integer()), in.text());
+            case UNKNOWN -> new ProposalOutcome.Unknown(in.text());
             default -> throw new Check.InvariantViolation("an outcome of kind " + kind);
         };
     }

@@ -34,7 +34,7 @@ final class DelayedSnapshot {
     static void read(
             ByteBuffer in,
             TreeMap<Long, DelayedState> delays,
-            Timers.Shape shape,
+            Timers.Sizing shape,
             LongFunction<BlockStore> stores,
             LargeBodies large) {
         for (long left = in.getLong(); left > 0; left--) {

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.state;
 
 import io.mainstay.kernel.blocks.BlockStore;
-import io.mainstay.kernel.group.StateMachine.BodySink;
+import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.kernel.timer.Timer;
 import io.mainstay.kernel.timer.Timers;
 
@@ -33,7 +33,7 @@ public final class DelayedState {
         this.large = large;
     }
 
-    DelayedState(long id, Timers.Shape shape, BlockStore store, LargeBodies large) {
+    DelayedState(long id, Timers.Sizing shape, BlockStore store, LargeBodies large) {
         this(id, new Timers(store, shape), large);
     }
 
@@ -58,7 +58,7 @@ public final class DelayedState {
 
     void add(Pending message) {
         count(message, 1);
-        timers.set(message.timer());
+        timers.add(message.timer());
     }
 
     private void count(Pending message, int sign) {
@@ -70,7 +70,7 @@ public final class DelayedState {
 
     /// The message is done with. False if it is not here.
     boolean settle(long dueMs, long address) {
-        Timer found = timers.take(dueMs, address);
+        Timer found = timers.remove(dueMs, address);
         if (found == null) {
             return false;
         }
@@ -93,8 +93,8 @@ public final class DelayedState {
     }
 
     /// Names the bodies of what waits.
-    void bodies(long from, long to, BodySink sink) {
-        timers.withKeys(from, to, timer -> sink.body(timer.key(), Pending.of(timer).bytes()));
+    void bodies(long from, long to, PayloadSink sink) {
+        timers.forEachInKeyRange(from, to, timer -> sink.accept(timer.key(), Pending.of(timer).bytes()));
     }
 
     /// Bytes that messages have in the group's bodies, without the pieces of large ones.
@@ -117,7 +117,7 @@ public final class DelayedState {
     }
 
     void handles(LongConsumer each) {
-        timers.handles(each);
+        timers.forEachHandle(each);
     }
 
     /// After a restore: what the timers stand for.

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.state;
 
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.StateMachine.BodySink;
+import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
 import io.mainstay.messaging.queue.command.QueueCommand.Held;
@@ -81,7 +81,7 @@ final class HeldCommands {
     }
 
     /// Names what is held of messages and begins at or above `from` and below `to`; pieces of large bodies are named by [LargeBodies].
-    void bodies(long from, long to, BodySink sink) {
+    void bodies(long from, long to, PayloadSink sink) {
         for (Transaction transaction : transactions.values()) {
             for (QueueCommand command : transaction.commands) {
                 switch (command instanceof Once once ? once.publish() : command) {
@@ -95,9 +95,9 @@ final class HeldCommands {
         }
     }
 
-    private static void body(long address, int bytes, long from, long to, BodySink sink) {
+    private static void body(long address, int bytes, long from, long to, PayloadSink sink) {
         if (address >= from && address < to) {
-            sink.body(address, bytes);
+            sink.accept(address, bytes);
         }
     }
 
@@ -107,7 +107,7 @@ final class HeldCommands {
         bodies(
                 0,
                 Long.MAX_VALUE,
-                (address, bytes) -> sum[0] += bytes + StateMachine.BODY_OVERHEAD_BYTES);
+                (address, bytes) -> sum[0] += bytes + StateMachine.PAYLOAD_OVERHEAD_BYTES);
         return sum[0];
     }
 

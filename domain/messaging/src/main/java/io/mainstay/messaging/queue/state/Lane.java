@@ -2,7 +2,7 @@ package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.blocks.BlockStore;
-import io.mainstay.kernel.group.StateMachine.BodySink;
+import io.mainstay.kernel.group.StateMachine.PayloadSink;
 
 import java.util.Map;
 import java.util.TreeMap;
@@ -142,7 +142,7 @@ public final class Lane {
     }
 
     /// Names the bodies of messages that are not settled.
-    void bodies(long from, long to, BodySink sink) {
+    void bodies(long from, long to, PayloadSink sink) {
         if (live == 0) {
             return;
         }
@@ -158,18 +158,18 @@ public final class Lane {
             if (address >= to) {
                 return;
             }
-            sink.body(address, index.storedBytes(n));
+            sink.accept(address, index.storedBytes(n));
         }
     }
 
-    private void bodiesInAnyOrder(long from, long to, BodySink sink) {
+    private void bodiesInAnyOrder(long from, long to, PayloadSink sink) {
         for (long n = floor; n < tail; ) {
             long end = index.blockEnd(n);
             if (index.blockLowest(n) < to && index.blockHighest(n) >= from) {
                 for (long i = nextLive(n); i < end; i = nextLive(i + 1)) {
                     long address = index.address(i);
                     if (address >= from && address < to) {
-                        sink.body(address, index.storedBytes(i));
+                        sink.accept(address, index.storedBytes(i));
                     }
                 }
             }

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.state;
 
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.StateMachine.BodySink;
+import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 
 import org.jspecify.annotations.Nullable;
@@ -116,15 +116,15 @@ final class LargeBodies {
     }
 
     /// Names the pieces that begin at or above `from` and below `to`.
-    void bodies(long from, long to, BodySink sink) {
+    void bodies(long from, long to, PayloadSink sink) {
         messages.values().forEach(large -> pieces(large.pieces, from, to, sink));
         uploads.values().forEach(upload -> pieces(upload.pieces, from, to, sink));
     }
 
-    private static void pieces(long[] pieces, long from, long to, BodySink sink) {
+    private static void pieces(long[] pieces, long from, long to, PayloadSink sink) {
         for (int i = 0; i < pieces.length; i += 2) {
             if (pieces[i] >= from && pieces[i] < to) {
-                sink.body(pieces[i], (int) pieces[i + 1]);
+                sink.accept(pieces[i], (int) pieces[i + 1]);
             }
         }
     }
@@ -135,7 +135,7 @@ final class LargeBodies {
         bodies(
                 0,
                 Long.MAX_VALUE,
-                (address, bytes) -> sum[0] += bytes + StateMachine.BODY_OVERHEAD_BYTES);
+                (address, bytes) -> sum[0] += bytes + StateMachine.PAYLOAD_OVERHEAD_BYTES);
         return sum[0];
     }
 

@@ -32,8 +32,8 @@ final class QueueBlocks implements BlockStore {
     }
 
     @Override
-    public @Nullable String folder() {
-        return store.folder();
+    public @Nullable String directory() {
+        return store.directory();
     }
 
     @Override
@@ -47,12 +47,12 @@ final class QueueBlocks implements BlockStore {
     }
 
     @Override
-    public void snapshotDurable() {
-        store.snapshotDurable();
+    public void onSnapshotDurable() {
+        store.onSnapshotDurable();
     }
 
     @Override
-    public void restored(Iterable<Long> handles) {
-        store.restored(handles);
+    public void onRestored(Iterable<Long> handles) {
+        store.onRestored(handles);
     }
 }

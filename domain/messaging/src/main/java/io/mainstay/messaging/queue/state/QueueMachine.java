@@ -66,13 +66,13 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private final Senders senders = new Senders();
     private final BlockStore store;
     private final QueueMemory memory;
-    private final Timers.Shape delayedShape;
+    private final Timers.Sizing delayedShape;
     private LongFunction<String> names = id -> "queue " + id;
 
     /// @param store where the indexes of long queues go
     /// @param memory what queues may keep in the heap, with those of the other machines of this node
     public QueueMachine(BlockStore store, QueueMemory memory) {
-        this(store, memory, Timers.Shape.NORMAL);
+        this(store, memory, Timers.Sizing.DEFAULT);
     }
 
     /// With as much heap as it takes.
@@ -81,7 +81,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     /// @param shape of delayed exchanges; the same as long as there are snapshots
-    QueueMachine(BlockStore store, QueueMemory memory, Timers.Shape shape) {
+    QueueMachine(BlockStore store, QueueMemory memory, Timers.Sizing shape) {
         this.store = store;
         this.memory = memory;
         this.delayedShape = shape;
@@ -153,9 +153,9 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     @Override
-    public boolean holdsBody(QueueCommand command) {
+    public boolean retainsPayload(QueueCommand command) {
         return command instanceof Held(long process, long transaction, QueueCommand inner)
-                        && holdsBody(inner)
+                        && retainsPayload(inner)
                 || command instanceof Publish
                 || command instanceof PublishChunked
                 || command instanceof Chunk
@@ -163,7 +163,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     @Override
-    public long bodiesNeededFrom() {
+    public long payloadsNeededFrom() {
         long lowest = Math.min(large.oldest(), held.lowestAddress());
         for (QueueState queue : queues.values()) {
             for (Lane lane : queue.lanes.values()) {
@@ -177,7 +177,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     @Override
-    public void bodies(long from, long to, BodySink sink) {
+    public void forEachPayload(long from, long to, PayloadSink sink) {
         large.bodies(from, to, sink);
         held.bodies(from, to, sink);
         for (QueueState queue : queues.values()) {
@@ -189,15 +189,15 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     @Override
-    public long bodyBytes() {
+    public long livePayloadBytes() {
         long bytes = large.bytes() + held.bytes();
         for (QueueState queue : queues.values()) {
             for (Lane lane : queue.lanes.values()) {
-                bytes += lane.stored + lane.live * BODY_OVERHEAD_BYTES;
+                bytes += lane.stored + lane.live * PAYLOAD_OVERHEAD_BYTES;
             }
         }
         for (DelayedState delayed : delays.values()) {
-            bytes += delayed.stored() + delayed.messages() * BODY_OVERHEAD_BYTES;
+            bytes += delayed.stored() + delayed.messages() * PAYLOAD_OVERHEAD_BYTES;
         }
         return bytes;
     }
@@ -527,13 +527,13 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     @Override
-    public @Nullable String folder() {
-        return store.folder();
+    public @Nullable String filesDirectory() {
+        return store.directory();
     }
 
     @Override
-    public void snapshotDurable() {
-        store.snapshotDurable();
+    public void onSnapshotDurable() {
+        store.onSnapshotDurable();
     }
 
     @Override
@@ -562,7 +562,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             queue.lanes.values().forEach(lane -> lane.index.handles(handles::add));
         }
         delays.values().forEach(delayed -> delayed.handles(handles::add));
-        store.restored(handles);
+        store.onRestored(handles);
         refused.clear();
         changed.clear();
         changedDelays.clear();

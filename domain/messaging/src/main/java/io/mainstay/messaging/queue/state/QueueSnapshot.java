@@ -133,7 +133,7 @@ final class QueueSnapshot {
             SequenceWindows windows,
             HeldCommands held,
             Senders senders,
-            Timers.Shape delayedShape,
+            Timers.Sizing delayedShape,
             LongFunction<BlockStore> stores,
             QueueMemory memory) {
         if (!in.hasRemaining()) {

@@ -209,7 +209,7 @@ public final class TopologyCommandCodec {
     ///
     /// @throws io.mainstay.kernel.group.NewerFormatException if this program does not know the level
     public static TopologyCommand decode(int level, ByteBuffer bytes) {
-        FormatLevel.read(level);
+        FormatLevel.requireSupported(level);
         TopologyFieldReader in = new TopologyFieldReader(bytes);
         int kind = (int) in.number();
         TopologyCommand command =

@@ -34,7 +34,7 @@ record SingleCopies(int here, Supplier<Set<Integer>> others) {
         for (VhostView vhost : now.vhosts()) {
             for (QueueView queue : vhost.queues()) {
                 if (GroupKind.SINGLE.has(queue.group())) {
-                    queues.merge(GroupKind.home(queue.group()), 1, Integer::sum);
+                    queues.merge(GroupKind.ownerNode(queue.group()), 1, Integer::sum);
                 }
             }
         }

@@ -1,9 +1,9 @@
 package io.mainstay.messaging.topology.service;
 
 import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.Unanswered;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
@@ -184,10 +184,10 @@ public final class TopologyService implements Topology {
         return answer;
     }
 
-    private static final class NoReply implements Unanswered<TopologyOutcome> {
+    private static final class NoReply implements FailureReplyFactory<TopologyOutcome> {
 
         @Override
-        public TopologyOutcome refused(Outcome.Refused refused) {
+        public TopologyOutcome rejected(ProposalOutcome.Rejected refused) {
             return new Refused(Reason.UNAVAILABLE, refused.reason() + ": " + refused.message());
         }
 

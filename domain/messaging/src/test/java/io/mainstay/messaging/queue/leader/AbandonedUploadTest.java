@@ -27,8 +27,8 @@ class AbandonedUploadTest {
         Settle passing = settles().getFirst();
         assertThat(passing.ranges()).isEmpty();
         group.machine.apply(2, group.nowMs(), passing);
-        assertThat(group.machine.bodyBytes()).isZero();
-        assertThat(group.machine.bodiesNeededFrom()).isEqualTo(Long.MAX_VALUE);
+        assertThat(group.machine.livePayloadBytes()).isZero();
+        assertThat(group.machine.payloadsNeededFrom()).isEqualTo(Long.MAX_VALUE);
         group.controlled.clear();
         group.pass(MINUTES);
         assertThat(settles()).isEmpty();

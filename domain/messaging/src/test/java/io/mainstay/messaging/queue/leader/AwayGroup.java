@@ -1,9 +1,9 @@
 package io.mainstay.messaging.queue.leader;
 
-import io.mainstay.kernel.group.Bodies;
+import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.messaging.api.OutgoingMessage;
@@ -52,7 +52,7 @@ final class AwayGroup implements RaftGroup, DispatcherPort, GroupDoors {
     /// Linearizable reads that are under way.
     private final List<Read> reads = new ArrayList<>();
 
-    private record Read(Runnable ready, Consumer<Outcome> failed) {}
+    private record Read(Runnable ready, Consumer<ProposalOutcome> failed) {}
 
     private boolean fenced;
     private boolean forGood;
@@ -111,7 +111,7 @@ final class AwayGroup implements RaftGroup, DispatcherPort, GroupDoors {
     @Override
     public void propose(Proposal proposal) {
         proposal.completion()
-                .completed(new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "out of service"));
+                .onComplete(new ProposalOutcome.Rejected(ProposalOutcome.Reason.UNAVAILABLE, "out of service"));
     }
 
     @Override
@@ -120,7 +120,7 @@ final class AwayGroup implements RaftGroup, DispatcherPort, GroupDoors {
     }
 
     @Override
-    public void awaitReadable(Runnable ready, Consumer<Outcome> failed) {
+    public void awaitReadable(Runnable ready, Consumer<ProposalOutcome> failed) {
         reads.add(new Read(ready, failed));
     }
 
@@ -135,7 +135,7 @@ final class AwayGroup implements RaftGroup, DispatcherPort, GroupDoors {
     void missLeader() {
         List<Read> all = List.copyOf(reads);
         reads.clear();
-        Outcome why = new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "no leader");
+        ProposalOutcome why = new ProposalOutcome.Rejected(ProposalOutcome.Reason.UNAVAILABLE, "no leader");
         all.forEach(read -> read.failed.accept(why));
     }
 
@@ -145,7 +145,7 @@ final class AwayGroup implements RaftGroup, DispatcherPort, GroupDoors {
     }
 
     @Override
-    public Bodies bodies() {
+    public PayloadStore payloads() {
         throw new UnsupportedOperationException();
     }
 
@@ -155,7 +155,7 @@ final class AwayGroup implements RaftGroup, DispatcherPort, GroupDoors {
     }
 
     @Override
-    public boolean staysFenced() {
+    public boolean isPermanentlyFenced() {
         return fenced && forGood;
     }
 
@@ -202,7 +202,7 @@ final class AwayGroup implements RaftGroup, DispatcherPort, GroupDoors {
 
     @Override
     public void control(
-            int group, List<QueueCommand> commands, Durability level, Consumer<Outcome> done) {
+            int group, List<QueueCommand> commands, Durability level, Consumer<ProposalOutcome> done) {
         controlled.addAll(commands);
         ingress.control(commands, level, done);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.messaging.queue.state.PublishReply;
 
@@ -18,9 +18,9 @@ import java.util.List;
 /// Publishes on their way to a leader whose disk becomes full.
 class FarLogTest implements SessionLink, KnownCluster {
 
-    private static final Outcome FULL = new Outcome.Refused(Outcome.Reason.DISK_FULL, "full");
-    private static final Outcome STORED =
-            new Outcome.Applied(7, List.of(PublishReply.STORED, PublishReply.STORED));
+    private static final ProposalOutcome FULL = new ProposalOutcome.Rejected(ProposalOutcome.Reason.DISK_FULL, "full");
+    private static final ProposalOutcome STORED =
+            new ProposalOutcome.Applied(7, List.of(PublishReply.STORED, PublishReply.STORED));
 
     private final List<Ask.Propose> sent = new ArrayList<>();
     private final List<String> completed = new ArrayList<>();
@@ -35,7 +35,7 @@ class FarLogTest implements SessionLink, KnownCluster {
                             outcome ->
                                     completed.add(
                                             name
-                                                    + (outcome instanceof Outcome.Applied
+                                                    + (outcome instanceof ProposalOutcome.Applied
                                                             ? " stored"
                                                             : " rejected")));
             proposal.add(MachineId.QUEUES, 1, ByteBuffer.allocate(1));
@@ -43,7 +43,7 @@ class FarLogTest implements SessionLink, KnownCluster {
         }
     }
 
-    private void respond(int index, Outcome outcome) {
+    private void respond(int index, ProposalOutcome outcome) {
         log.told(new Tell.Proposed(sent.get(index).call(), outcome));
     }
 

@@ -96,7 +96,7 @@ final class PassingClients {
     private void declare(SimBroker at, Leaving why) {
         QueueView declared = workload.declare(group, why);
         at.topologyChanged();
-        at.host.in(
+        at.host.schedule(
                 random.nextInt(10) * MS,
                 () -> {
                     if (at.topologyView().queue(declared.id()) != null) {
@@ -135,7 +135,7 @@ final class PassingClients {
                     message.id());
         }
         session.flush();
-        at.host.asked();
+        at.host.afterExternalCall();
     }
 
     private void consume(SimBroker at, QueueView queue) {
@@ -160,7 +160,7 @@ final class PassingClients {
                     }
                     session.close();
                 });
-        at.host.asked();
+        at.host.afterExternalCall();
         underWay(at, queue, answered);
     }
 
@@ -168,7 +168,7 @@ final class PassingClients {
     private void underWay(SimBroker at, QueueView queue, boolean[] answered) {
         if (!answered[0]) {
             book.mayBePurged(queue);
-            at.host.in(MS, () -> underWay(at, queue, answered));
+            at.host.schedule(MS, () -> underWay(at, queue, answered));
         }
     }
 
@@ -198,7 +198,7 @@ final class PassingClients {
                             objection);
                     session.close();
                 });
-        at.host.asked();
+        at.host.afterExternalCall();
     }
 
     /// Who does not lead it knows no such queue.

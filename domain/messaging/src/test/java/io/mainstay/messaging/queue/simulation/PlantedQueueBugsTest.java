@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.FaultMix;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction;
@@ -45,8 +45,8 @@ class PlantedQueueBugsTest {
                                     StateMachine<QueueCommand, PublishReply> sound) {
                                 return new WrappedMachine(sound) {
                                     @Override
-                                    public long bodiesNeededFrom() {
-                                        long lowest = super.bodiesNeededFrom();
+                                    public long payloadsNeededFrom() {
+                                        long lowest = super.payloadsNeededFrom();
                                         return lowest == Long.MAX_VALUE ? lowest : lowest + 20_000;
                                     }
                                 };
@@ -92,7 +92,7 @@ class PlantedQueueBugsTest {
                             BlockStore store(BlockStore sound) {
                                 return new WrappedBlocks(sound) {
                                     @Override
-                                    public @Nullable String folder() {
+                                    public @Nullable String directory() {
                                         return null;
                                     }
                                 };
@@ -307,7 +307,7 @@ class PlantedQueueBugsTest {
         // The seed that is known to find this rare bug. An outdated value only costs time.
         int first = bug == Bug.CLAIMS_FORGOTTEN ? 5 : 1;
         String failure =
-                Simulations.firstFailure(
+                SimulationRunner.firstFailure(
                         first,
                         MOST_SEEDS,
                         bug.nodes,

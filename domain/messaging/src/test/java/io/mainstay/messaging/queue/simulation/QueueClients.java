@@ -2,7 +2,7 @@ package io.mainstay.messaging.queue.simulation;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueSession;
@@ -134,7 +134,7 @@ final class QueueClients {
     @Nullable SimBroker broker() {
         SimBroker present = believed;
         if (present == null
-                || !present.host.lives()
+                || !present.host.isAlive()
                 || present.host.leadingTerm(group) < 0
                 || random.nextInt(20) == 0) {
             present = workload.anyBroker(random, group);
@@ -152,9 +152,9 @@ final class QueueClients {
             return;
         }
         if (from == null || from.at != at || random.nextInt(40) == 0) {
-            if (from != null && from.at.host.lives()) {
+            if (from != null && from.at.host.isAlive()) {
                 from.session.close();
-                from.at.host.asked();
+                from.at.host.afterExternalCall();
             }
             from = new Publisher(at, at.open(), workload.newNumber());
             publisher = from;
@@ -175,7 +175,7 @@ final class QueueClients {
                     message.id());
         }
         session.flush();
-        at.host.asked();
+        at.host.afterExternalCall();
     }
 
     private QueueView queue(Kind kind) {
@@ -271,7 +271,7 @@ final class QueueClients {
                     },
                     message.id());
             session.flush();
-            at.host.asked();
+            at.host.afterExternalCall();
         }
         workload.in(
                 (300 + random.nextInt(300)) * MS,
@@ -313,7 +313,7 @@ final class QueueClients {
                 new Proposal(
                         Durability.QUORUM_FSYNC,
                         outcome -> {
-                            if (at.host.lives()) {
+                            if (at.host.isAlive()) {
                                 book.answered(message.id(), outcome(outcome));
                             }
                         });
@@ -324,7 +324,7 @@ final class QueueClients {
                 ByteBuffer.wrap(body, half, body.length - half));
         byte[] key = queue.name().getBytes(java.nio.charset.StandardCharsets.UTF_8);
         ByteBuffer target =
-                second.begin(
+                second.addInPlace(
                         MachineId.QUEUES,
                         QueueCommandCodec.VERSION,
                         QueueCommandCodec.chunkedHeadBytes(1)
@@ -341,12 +341,12 @@ final class QueueClients {
                 1);
         StoredMessage.writeHead(target, new byte[0], key, message.properties());
         door.propose(second);
-        at.host.asked();
+        at.host.afterExternalCall();
     }
 
     private static void chunk(Proposal proposal, long part, long upload, ByteBuffer piece) {
         ByteBuffer target =
-                proposal.begin(
+                proposal.addInPlace(
                         MachineId.QUEUES,
                         QueueCommandCodec.VERSION,
                         QueueCommandCodec.CHUNK_HEAD_BYTES + piece.remaining());
@@ -354,8 +354,8 @@ final class QueueClients {
         target.put(piece);
     }
 
-    private static PublishOutcome outcome(Outcome outcome) {
-        if (outcome instanceof Outcome.Applied applied) {
+    private static PublishOutcome outcome(ProposalOutcome outcome) {
+        if (outcome instanceof ProposalOutcome.Applied applied) {
             return applied.replies().getLast() == PublishReply.REFUSED
                     ? PublishOutcome.REJECTED
                     : PublishOutcome.CONFIRMED;
@@ -386,14 +386,14 @@ final class QueueClients {
                         session.close();
                     }
                 });
-        at.host.asked();
+        at.host.afterExternalCall();
     }
 
     private void commit(
             SimBroker at, QueueSession session, long reader, QueueView queue, Delivery delivery) {
         int term = at.host.leadingTerm(group);
         SentMessage message = message(workload.newNumber(), 100, List.of(queue), false);
-        at.host.in(
+        at.host.schedule(
                 random.nextInt(20) * MS,
                 () -> {
                     workload.consumers().released(reader, queue, delivery.sequence());

@@ -3,7 +3,7 @@ package io.mainstay.messaging.queue.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +31,7 @@ class QueueSimulationTest {
     void aConfirmWaitsForNoTimer() {
         QueueWorkload workload = new QueueWorkload(false, QueuePlant.NONE).quiet();
         String failure =
-                Simulations.firstFailure(
+                SimulationRunner.firstFailure(
                         1, 3, () -> FaultMix.onlyNewLeaders(1_500, 0), () -> workload);
         assertThat(failure).isNull();
         List<Long> all = workload.book().waitedNanos;
@@ -44,7 +44,7 @@ class QueueSimulationTest {
     private static MessageBook.Counts run(String test, int seeds, int nodes) {
         List<QueueWorkload> runs = new ArrayList<>();
         MessageBook.Counts total = new MessageBook.Counts();
-        Simulations.run(
+        SimulationRunner.run(
                 "domain/messaging QueueSimulationTest#" + test,
                 seeds,
                 nodes,

@@ -2,11 +2,11 @@ package io.mainstay.messaging.queue.simulation;
 
 import static io.mainstay.kernel.group.SimHost.require;
 
-import io.mainstay.kernel.blocks.IndexFiles;
+import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.group.LedgerWorkload;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.Workload;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Truncate;
@@ -38,7 +38,7 @@ import java.util.random.RandomGenerator;
 
 /// Messaging on the nodes of a simulation: state machine, dispatchers, ingresses and sessions of production, with clients that publish and consume through
 /// faults. A ledger beside it in each group is for the kernel's own clients.
-final class QueueWorkload implements Workload {
+final class QueueWorkload implements SimWorkload {
 
     private static final int DATA_GROUPS = 3;
 
@@ -130,7 +130,7 @@ final class QueueWorkload implements Workload {
 
     /// Runs `body` after so long, whatever becomes of any node.
     void in(long nanos, Runnable body) {
-        Objects.requireNonNull(first).outside(nanos, body);
+        Objects.requireNonNull(first).scheduleExternal(nanos, body);
     }
 
     // --- the topology ----------------------------------------------------------------------------
@@ -159,7 +159,7 @@ final class QueueWorkload implements Workload {
     @Nullable SimBroker anyBroker(RandomGenerator random, int group) {
         List<SimBroker> up = new ArrayList<>();
         for (SimBroker broker : brokers.values()) {
-            if (broker.host.lives()) {
+            if (broker.host.isAlive()) {
                 up.add(broker);
                 if (broker.host.leadingTerm(group) >= 0 && random.nextInt(8) > 0) {
                     return broker;
@@ -172,7 +172,7 @@ final class QueueWorkload implements Workload {
     /// Any node that is up.
     @Nullable SimBroker anyBroker(RandomGenerator random) {
         List<SimBroker> up =
-                brokers.values().stream().filter(broker -> broker.host.lives()).toList();
+                brokers.values().stream().filter(broker -> broker.host.isAlive()).toList();
         return up.isEmpty() ? null : up.get(random.nextInt(up.size()));
     }
 
@@ -181,7 +181,7 @@ final class QueueWorkload implements Workload {
         long tail = 0;
         for (SimBroker broker : brokers.values()) {
             QueueState state = broker.machine(stream.group()).queue(stream.id());
-            Lane lane = state == null || !broker.host.lives() ? null : state.lane(0);
+            Lane lane = state == null || !broker.host.isAlive() ? null : state.lane(0);
             tail = Math.max(tail, lane == null ? 0 : lane.tail());
         }
         return tail;
@@ -201,7 +201,7 @@ final class QueueWorkload implements Workload {
     }
 
     /// Index files of which some are not what was written, but their copies are.
-    private static IndexFiles files(SimHost host, int group) {
+    private static FileBlockStore files(SimHost host, int group) {
         Disk disk = host.platform().disk();
         RandomGenerator random = host.random();
         try {
@@ -217,7 +217,7 @@ final class QueueWorkload implements Workload {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new IndexFiles(host.platform(), group);
+        return new FileBlockStore(host.platform(), group);
     }
 
     /// Tells the book what is applied, and counts.
@@ -315,18 +315,18 @@ final class QueueWorkload implements Workload {
     }
 
     @Override
-    public boolean comparedAt(long offset) {
+    public boolean isComparedAt(long offset) {
         return offset % COMPARED_EVERY == 0 && plant.keepsStatesAlike();
     }
 
     /// Names of index files differ.
     @Override
-    public boolean snapshotsAreAlike() {
+    public boolean hasIdenticalSnapshots() {
         return false;
     }
 
     @Override
-    public void started(SimHost host) {
+    public void onNodeStarted(SimHost host) {
         if (first == null) {
             first = host;
             links = new SimLinks(this, new SplittableRandom(host.random().nextLong()));
@@ -360,7 +360,7 @@ final class QueueWorkload implements Workload {
     }
 
     @Override
-    public void healed() {
+    public void onHealed() {
         healed = true;
         healedNanos = now();
         clients.forEach(QueueClients::drain);
@@ -370,20 +370,20 @@ final class QueueWorkload implements Workload {
 
     /// Everything that was stored is consumed, and all members know it.
     @Override
-    public boolean settled() {
+    public boolean isSettled() {
         for (int group = 1; group <= DATA_GROUPS; group++) {
-            long shown = brokers.firstEntry().getValue().host.shown(group);
+            long shown = brokers.firstEntry().getValue().host.publishedOffset(group);
             for (SimBroker broker : brokers.values()) {
-                if (!broker.host.lives()
-                        || broker.host.shown(group) != shown
+                if (!broker.host.isAlive()
+                        || broker.host.publishedOffset(group) != shown
                         || !isEmpty(broker.machine(group))) {
-                    inTime("not everything is consumed", this::unsettled);
+                    inTime("not everything is consumed", this::describePendingWork);
                     return false;
                 }
             }
         }
         if (!clients.stream().allMatch(QueueClients::haveReadStreams)) {
-            inTime("not all streams are read", this::unsettled);
+            inTime("not all streams are read", this::describePendingWork);
             return false;
         }
         for (FarClients far : farClients) {
@@ -434,13 +434,13 @@ final class QueueWorkload implements Workload {
     }
 
     @Override
-    public String unsettled() {
+    public String describePendingWork() {
         StringBuilder left = new StringBuilder();
         for (SimBroker broker : brokers.values()) {
             for (int group = 1; group <= DATA_GROUPS; group++) {
                 left.append(
                         "  node %d group %d, up to %d:"
-                                .formatted(broker.host.node(), group, broker.host.shown(group)));
+                                .formatted(broker.host.node(), group, broker.host.publishedOffset(group)));
                 for (QueueState queue : broker.machine(group).queues()) {
                     if (queue.messages() > 0) {
                         left.append(

@@ -3,7 +3,7 @@ package io.mainstay.messaging.queue.simulation;
 import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.kernel.group.Durability;
-import io.mainstay.kernel.group.Outcome;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.messaging.api.OutgoingMessage;
@@ -122,12 +122,12 @@ final class SimBroker implements DispatcherPort, GroupDoors {
     private final class Life implements SimLinks.End {
         @Override
         public boolean lives() {
-            return host.lives();
+            return host.isAlive();
         }
 
         @Override
         public void in(long nanos, Runnable body) {
-            host.in(nanos, body);
+            host.schedule(nanos, body);
         }
 
         @Override
@@ -222,7 +222,7 @@ final class SimBroker implements DispatcherPort, GroupDoors {
                     .addListener(
                             new RaftGroup.LeadershipListener() {
                                 @Override
-                                public void gained(int term) {
+                                public void onLeadershipGained(int term) {
                                     book.ledAnew(id);
                                     plant.gained(machine(id));
                                     // Who leads must not take a queue for gone that it has not
@@ -240,7 +240,7 @@ final class SimBroker implements DispatcherPort, GroupDoors {
                                 }
 
                                 @Override
-                                public void lost(int term) {
+                                public void onLeadershipLost(int term) {
                                     dispatcher.lost();
                                     served.lost(id);
                                 }
@@ -308,7 +308,7 @@ final class SimBroker implements DispatcherPort, GroupDoors {
 
     /// It has changed: this node sees that in a moment.
     void topologyChanged() {
-        host.in(host.random().nextInt(LONGEST_CHANGE_NANOS), this::see);
+        host.schedule(host.random().nextInt(LONGEST_CHANGE_NANOS), this::see);
     }
 
     private void see() {
@@ -326,7 +326,7 @@ final class SimBroker implements DispatcherPort, GroupDoors {
                                                     .map(plant::known)
                                                     .toList(),
                                             difference.gone());
-                            host.in(
+                            host.schedule(
                                     ConsumerBook.ON_THE_WAY_NANOS,
                                     () ->
                                             workload.consumers()
@@ -346,16 +346,16 @@ final class SimBroker implements DispatcherPort, GroupDoors {
 
     private void delete(QueueView queue, Consumer<TopologyOutcome> done) {
         if (host.random().nextInt(4) == 0 && notDeleted.add(queue.id())) {
-            host.in(
+            host.schedule(
                     host.random().nextInt(LONGEST_CHANGE_NANOS),
                     () -> done.accept(new TopologyOutcome.Unknown("meta is led by nobody")));
             return;
         }
-        host.outside(
+        host.scheduleExternal(
                 host.random().nextInt(LONGEST_CHANGE_NANOS),
                 () -> {
                     workload.delete(queue);
-                    host.in(
+                    host.schedule(
                             host.random().nextInt(LONGEST_CHANGE_NANOS),
                             () -> {
                                 see();
@@ -396,7 +396,7 @@ final class SimBroker implements DispatcherPort, GroupDoors {
 
     @Override
     public void control(
-            int group, List<QueueCommand> commands, Durability level, Consumer<Outcome> done) {
+            int group, List<QueueCommand> commands, Durability level, Consumer<ProposalOutcome> done) {
         ingress(group).control(commands, level, done);
     }
 
@@ -425,7 +425,7 @@ final class SimBroker implements DispatcherPort, GroupDoors {
     public void deleteQueue(QueueView view, Runnable done) {
         String objection = workload.consumers().objection(host, view);
         // A dispatcher survives an exception of its turn.
-        host.in(0, () -> require(objection == null, "%s", objection));
+        host.schedule(0, () -> require(objection == null, "%s", objection));
         book.counts.left++;
         delete(view, outcome -> done.run());
     }
@@ -437,7 +437,7 @@ final class SimBroker implements DispatcherPort, GroupDoors {
 
     @Override
     public void read(Runnable work) {
-        host.in(host.random().nextInt(LONGEST_READ_NANOS), work);
+        host.schedule(host.random().nextInt(LONGEST_READ_NANOS), work);
     }
 
     @Override

@@ -70,7 +70,7 @@ final class StreamReading implements DeliveryListener {
                         stream,
                         new ConsumerSpec("reader-" + reader, false, false, prefetch, 0, null, from),
                         this);
-        at.host.asked();
+        at.host.afterExternalCall();
     }
 
     private StreamOffset somewhere() {
@@ -89,7 +89,7 @@ final class StreamReading implements DeliveryListener {
     }
 
     boolean isOver() {
-        return over || !at.host.lives();
+        return over || !at.host.isAlive();
     }
 
     boolean isOfCopy() {
@@ -103,9 +103,9 @@ final class StreamReading implements DeliveryListener {
 
     void close() {
         over = true;
-        if (at.host.lives()) {
+        if (at.host.isAlive()) {
             session.close();
-            at.host.asked();
+            at.host.afterExternalCall();
         }
     }
 
@@ -147,7 +147,7 @@ final class StreamReading implements DeliveryListener {
         workload.book().delivered(at.host, reader, stream, delivery);
         inHand.add(offset);
         require(inHand.size() <= prefetch, "%s: %d are in hand", place, inHand.size());
-        at.host.in(random.nextInt(20) * MS, () -> settle(offset));
+        at.host.schedule(random.nextInt(20) * MS, () -> settle(offset));
     }
 
     private void first(long offset, long floor, String place) {

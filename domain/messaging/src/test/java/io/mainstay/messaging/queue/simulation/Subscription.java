@@ -80,7 +80,7 @@ final class Subscription implements DeliveryListener {
                                 null,
                                 new StreamOffset.Next()),
                         this);
-        at.host.asked();
+        at.host.afterExternalCall();
     }
 
     QueueView queue() {
@@ -92,7 +92,7 @@ final class Subscription implements DeliveryListener {
     }
 
     boolean isOver() {
-        return over || !at.host.lives();
+        return over || !at.host.isAlive();
     }
 
     /// Whether it has heard that it is.
@@ -133,17 +133,17 @@ final class Subscription implements DeliveryListener {
             workload.consumers().used(queue.id(), at.host.nanos());
         }
         inHand.keySet().forEach(n -> workload.consumers().released(reader, queue, n));
-        if (at.host.lives()) {
+        if (at.host.isAlive()) {
             int touches = workload.consumers().touches(queue.id());
             session.close(() -> closed(touches, counted));
-            at.host.asked();
+            at.host.afterExternalCall();
         }
     }
 
     /// A deletion that fails is made up for.
     private void closed(int touches, boolean counted) {
         if (counted && at.couldNotDelete(queue.id())) {
-            at.host.in(MOST_MS_TO_DELETE * MS, () -> goneAfter(touches));
+            at.host.schedule(MOST_MS_TO_DELETE * MS, () -> goneAfter(touches));
         } else if (counted) {
             goneAfter(touches);
         }
@@ -201,7 +201,7 @@ final class Subscription implements DeliveryListener {
         if (isTimed() && !workload.isHealed() && random.nextInt(12) == 0) {
             forget(delivery.sequence(), term);
         } else {
-            at.host.in(random.nextInt(30) * MS, () -> settle(delivery.sequence()));
+            at.host.schedule(random.nextInt(30) * MS, () -> settle(delivery.sequence()));
         }
     }
 
@@ -213,7 +213,7 @@ final class Subscription implements DeliveryListener {
     private void forget(long sequence, int term) {
         forgotten.put(sequence, at.host.nanos());
         long most = SimTopology.TIMEOUT_MS + SimTopology.CLOCKS_MS;
-        at.host.in(
+        at.host.schedule(
                 most * MS + ConsumerBook.ON_THE_WAY_NANOS,
                 () ->
                         require(
@@ -250,7 +250,7 @@ final class Subscription implements DeliveryListener {
             settle(sequence, term, Settlement.REJECT);
         } else {
             // Looks at it again later.
-            at.host.in(300 * MS, () -> settle(sequence));
+            at.host.schedule(300 * MS, () -> settle(sequence));
         }
     }
 

@@ -24,8 +24,8 @@ class WrappedBlocks implements BlockStore {
     }
 
     @Override
-    public @Nullable String folder() {
-        return blocks.folder();
+    public @Nullable String directory() {
+        return blocks.directory();
     }
 
     @Override
@@ -39,12 +39,12 @@ class WrappedBlocks implements BlockStore {
     }
 
     @Override
-    public void snapshotDurable() {
-        blocks.snapshotDurable();
+    public void onSnapshotDurable() {
+        blocks.onSnapshotDurable();
     }
 
     @Override
-    public void restored(Iterable<Long> handles) {
-        blocks.restored(handles);
+    public void onRestored(Iterable<Long> handles) {
+        blocks.onRestored(handles);
     }
 }

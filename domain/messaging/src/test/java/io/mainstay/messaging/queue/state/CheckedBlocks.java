@@ -61,10 +61,10 @@ final class CheckedBlocks implements BlockStore {
     public void sync() {}
 
     @Override
-    public void snapshotDurable() {}
+    public void onSnapshotDurable() {}
 
     @Override
-    public void restored(Iterable<Long> handles) {
+    public void onRestored(Iterable<Long> handles) {
         Set<Long> used = new HashSet<>();
         handles.forEach(used::add);
         assertThat(blocks.keySet()).containsAll(used);

@@ -77,21 +77,21 @@ class DelayedMachineTest {
         assertThat(waiting())
                 .extracting(Pending::dueMs)
                 .containsExactly(1_100L, 1_500L, 1_500L, Long.MAX_VALUE);
-        assertThat(machine.bodiesNeededFrom()).isEqualTo(10);
+        assertThat(machine.payloadsNeededFrom()).isEqualTo(10);
 
         apply(new SettleDelayed(DELAYED, new long[] {1_500, 10, 1_500, 10, 7, 7}));
         restart();
         assertThat(waiting()).extracting(Pending::address).containsExactly(30L, 40L, 20L);
         assertThat(machine.delayed(DELAYED).messages()).isEqualTo(3);
         assertThat(machine.delayed(DELAYED).bytes()).isEqualTo(150);
-        assertThat(machine.bodiesNeededFrom()).isEqualTo(20);
+        assertThat(machine.payloadsNeededFrom()).isEqualTo(20);
 
         apply(new OpenDelayed(DELAYED));
         assertThat(waiting()).as("opened again").hasSize(3);
         apply(new Delete(DELAYED));
         restart();
         assertThat(machine.delayed(DELAYED)).isNull();
-        assertThat(machine.bodiesNeededFrom()).isEqualTo(Long.MAX_VALUE);
+        assertThat(machine.payloadsNeededFrom()).isEqualTo(Long.MAX_VALUE);
         assertThat(apply(publish(50, 1, DELAYED, 0))).isEqualTo(PublishReply.STORED);
     }
 
@@ -109,8 +109,8 @@ class DelayedMachineTest {
         assertThat(machine.piecesOf(large.entry())).containsExactly(100, 500_000, 200, 500_000);
 
         apply(new QueueCommand.Settle(QUEUE, new long[] {0, 0}));
-        assertThat(machine.bodiesNeededFrom()).isEqualTo(100);
+        assertThat(machine.payloadsNeededFrom()).isEqualTo(100);
         apply(new SettleDelayed(DELAYED, new long[] {large.dueMs(), large.address()}));
-        assertThat(machine.bodiesNeededFrom()).isEqualTo(Long.MAX_VALUE);
+        assertThat(machine.payloadsNeededFrom()).isEqualTo(Long.MAX_VALUE);
     }
 }

@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
 /// goes on the same way.
 class DelayedStateTest {
 
-    private static final Timers.Shape SMALL = new Timers.Shape(8, 5);
+    private static final Timers.Sizing SMALL = new Timers.Sizing(8, 5);
     private static final long ID = 7;
 
     @ParameterizedTest
@@ -132,7 +132,7 @@ class DelayedStateTest {
         DelayedState copy = read.get(ID);
         List<Long> handles = new ArrayList<>();
         copy.handles(handles::add);
-        blocks.restored(handles);
+        blocks.onRestored(handles);
         return copy;
     }
 
@@ -161,7 +161,7 @@ class DelayedStateTest {
     @Test
     void manyThatWaitTakeFewRunsAndLeaveNothingBehind() {
         CheckedBlocks blocks = new CheckedBlocks(0);
-        DelayedState state = new DelayedState(ID, Timers.Shape.NORMAL, blocks, new LargeBodies());
+        DelayedState state = new DelayedState(ID, Timers.Sizing.DEFAULT, blocks, new LargeBodies());
         RandomGenerator random = new SplittableRandom(1);
         int count = 200_000;
         for (int i = 0; i < count; i++) {

@@ -101,9 +101,9 @@ class HeldCommandsTest {
         QueueMachine machine = machine();
         apply(machine, 1, held(1, message(2_000)));
         apply(machine, 600_001, held(2, message(3_000)));
-        assertThat(machine.bodiesNeededFrom()).isEqualTo(2_000);
+        assertThat(machine.payloadsNeededFrom()).isEqualTo(2_000);
         apply(machine, 600_002, new QueueCommand.Open(QUEUE, -1, -1));
-        assertThat(machine.bodiesNeededFrom()).isEqualTo(3_000);
+        assertThat(machine.payloadsNeededFrom()).isEqualTo(3_000);
         assertThat(apply(machine, 600_003, new CommitHeld(PROCESS, 2, 1)))
                 .isEqualTo(PublishReply.STORED);
         assertThat(messages(machine)).isEqualTo(1);
@@ -116,9 +116,9 @@ class HeldCommandsTest {
         apply(machine, 10, new QueueCommand.Chunk(PROCESS, 9, 3_000, 50));
         assertThat(machine.expiresMs()).isEqualTo(600_002);
         apply(machine, 600_001, message(4_000));
-        assertThat(machine.bodiesNeededFrom()).isEqualTo(2_000);
+        assertThat(machine.payloadsNeededFrom()).isEqualTo(2_000);
         apply(machine, 600_002, new Settle(QUEUE, new long[0]));
-        assertThat(machine.bodiesNeededFrom()).isEqualTo(3_000);
+        assertThat(machine.payloadsNeededFrom()).isEqualTo(3_000);
         assertThat(machine.expiresMs()).isEqualTo(600_011);
         assertThat(copy(machine, BlockStore.NONE).expiresMs()).isEqualTo(600_011);
         assertThat(
@@ -240,17 +240,17 @@ class HeldCommandsTest {
         TreeMap<Long, Integer> all = new TreeMap<>();
         live.values().forEach(address -> all.put(address, BYTES));
         held.values().forEach(some -> some.forEach(address -> all.put(address, BYTES)));
-        assertThat(machine.bodiesNeededFrom())
+        assertThat(machine.payloadsNeededFrom())
                 .isLessThanOrEqualTo(all.isEmpty() ? Long.MAX_VALUE : all.firstKey());
         if (all.isEmpty()) {
-            assertThat(machine.bodiesNeededFrom()).isEqualTo(Long.MAX_VALUE);
+            assertThat(machine.payloadsNeededFrom()).isEqualTo(Long.MAX_VALUE);
             return;
         }
         for (int i = 0; i < 3; i++) {
             long from = random.nextLong(all.lastKey() + 1);
             long to = from + random.nextLong(100_000);
             TreeMap<Long, Integer> named = new TreeMap<>();
-            machine.bodies(from, to, named::put);
+            machine.forEachPayload(from, to, named::put);
             assertThat(named).isEqualTo(all.subMap(from, true, to, false));
         }
         Lane lane = machine.queue(QUEUE).laneOf(Sequences.of(0, 0));

@@ -46,10 +46,10 @@ final class KeptBlocks implements BlockStore {
     public void sync() {}
 
     @Override
-    public void snapshotDurable() {}
+    public void onSnapshotDurable() {}
 
     @Override
-    public void restored(Iterable<Long> handles) {
+    public void onRestored(Iterable<Long> handles) {
         List<Long> used = new ArrayList<>();
         handles.forEach(used::add);
         assertThat(kept.keySet()).containsAll(used);

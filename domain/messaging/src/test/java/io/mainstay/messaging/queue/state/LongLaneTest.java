@@ -48,10 +48,10 @@ class LongLaneTest {
                     public void sync() {}
 
                     @Override
-                    public void snapshotDurable() {}
+                    public void onSnapshotDurable() {}
 
                     @Override
-                    public void restored(Iterable<Long> handles) {}
+                    public void onRestored(Iterable<Long> handles) {}
                 };
         QueueMachine machine = new QueueMachine(lost);
         machine.names(id -> "queue '" + id + "'");

@@ -129,7 +129,7 @@ class NumberedPublishesTest {
 
         QueueCommand read = machine.decode(QueueCommandCodec.VERSION, command, 10_000);
 
-        assertThat(machine.holdsBody(read)).isTrue();
+        assertThat(machine.retainsPayload(read)).isTrue();
         Once numbered = (Once) read;
         assertThat(numbered.publisher()).isEqualTo("Bestellungen-ä");
         assertThat(numbered.sequence()).isEqualTo(1L << 40);

@@ -190,7 +190,7 @@ class QueueMachineTest {
 
     private static void apply(QueueMachine machine, QueueCommand command, long address, long time) {
         QueueCommand decoded =
-                machine.holdsBody(command)
+                machine.retainsPayload(command)
                         ? command
                         : machine.decode(
                                 QueueCommandCodec.VERSION,
@@ -356,7 +356,7 @@ class QueueMachineTest {
         for (TreeMap<Long, Message> messages : model.queues.values()) {
             for (Message message : messages.values()) {
                 all.put(message.address(), STORED_BYTES);
-                counted += STORED_BYTES + StateMachine.BODY_OVERHEAD_BYTES;
+                counted += STORED_BYTES + StateMachine.PAYLOAD_OVERHEAD_BYTES;
                 note(message.pieces(), pieces);
             }
         }
@@ -372,16 +372,16 @@ class QueueMachineTest {
                         };
                 if (address >= 0) {
                     all.put(address, STORED_BYTES);
-                    counted += STORED_BYTES + StateMachine.BODY_OVERHEAD_BYTES;
+                    counted += STORED_BYTES + StateMachine.PAYLOAD_OVERHEAD_BYTES;
                 }
             }
         }
         for (int bytes : pieces.values()) {
-            counted += bytes + StateMachine.BODY_OVERHEAD_BYTES;
+            counted += bytes + StateMachine.PAYLOAD_OVERHEAD_BYTES;
         }
         all.putAll(pieces);
-        assertThat(machine.bodyBytes()).isEqualTo(counted);
-        assertThat(machine.bodiesNeededFrom())
+        assertThat(machine.livePayloadBytes()).isEqualTo(counted);
+        assertThat(machine.payloadsNeededFrom())
                 .isEqualTo(all.isEmpty() ? Long.MAX_VALUE : all.firstKey());
         assertThat(bodies(machine, 0, Long.MAX_VALUE)).isEqualTo(all);
         long first = all.isEmpty() ? 0 : all.firstKey();
@@ -406,7 +406,7 @@ class QueueMachineTest {
 
     private static TreeMap<Long, Integer> bodies(QueueMachine machine, long from, long to) {
         TreeMap<Long, Integer> found = new TreeMap<>();
-        machine.bodies(from, to, found::put);
+        machine.forEachPayload(from, to, found::put);
         return found;
     }
 

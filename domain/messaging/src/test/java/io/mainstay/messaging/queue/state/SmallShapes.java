@@ -9,7 +9,7 @@ public final class SmallShapes {
     private SmallShapes() {}
 
     public static QueueMachine machine(BlockStore store) {
-        return new QueueMachine(store, new QueueMemory(4 << 10), new Timers.Shape(8, 4));
+        return new QueueMachine(store, new QueueMemory(4 << 10), new Timers.Sizing(8, 4));
     }
 
     /// Nobody knows any more how far deliveries may have come.

@@ -5,9 +5,9 @@ import io.mainstay.kernel.cluster.PlacementCommand;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.Simulations;
+import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.Workload;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.messaging.topology.TopologyHistory;
 import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
@@ -22,13 +22,13 @@ class TopologySimulationTest {
 
     @Test
     void threeMembersAgreeUnderEveryFault() {
-        Simulations.run(
+        SimulationRunner.run(
                 "domain/messaging TopologySimulationTest#threeMembersAgreeUnderEveryFault",
                 3,
                 Declarations::new);
     }
 
-    private static final class Declarations implements Workload {
+    private static final class Declarations implements SimWorkload {
 
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {
@@ -49,7 +49,7 @@ class TopologySimulationTest {
                         MachineId.PLACEMENT,
                         PlacementCommand.LEVEL,
                         PlacementCommand.encode(
-                                new PlacementCommand.Found(
+                                new PlacementCommand.Bootstrap(
                                         Placement.initial(1 + random.nextInt(64), 8))));
             }
             TopologyCommand command =

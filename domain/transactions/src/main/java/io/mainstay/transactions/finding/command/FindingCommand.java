@@ -38,7 +38,7 @@ public record FindingCommand(String service, List<Discrepancy> found) {
 
     /// @throws io.mainstay.kernel.group.NewerFormatException if a later release wrote it
     public static FindingCommand decode(int level, ByteBuffer bytes) {
-        FormatLevel.read(level);
+        FormatLevel.requireSupported(level);
         return read(new FieldReader(bytes));
     }
 

@@ -40,7 +40,7 @@ public sealed interface JobCommand {
 
     /// @throws io.mainstay.kernel.group.NewerFormatException if a later release wrote it
     static JobCommand decode(int level, ByteBuffer bytes) {
-        FormatLevel.read(level);
+        FormatLevel.requireSupported(level);
         FieldReader in = new FieldReader(bytes);
         long kind = in.number();
         Check.that(kind >= 1 && kind <= 3, "no command about jobs is a %d", kind);

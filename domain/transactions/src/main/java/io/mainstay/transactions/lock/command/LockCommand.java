@@ -43,7 +43,7 @@ public sealed interface LockCommand {
 
     /// @throws io.mainstay.kernel.group.NewerFormatException if a later release wrote it
     static LockCommand decode(int level, ByteBuffer bytes) {
-        FormatLevel.read(level);
+        FormatLevel.requireSupported(level);
         FieldReader in = new FieldReader(bytes);
         long kind = in.number();
         Check.that(kind == 1 || kind == 2, "no command about rows is a %d", kind);

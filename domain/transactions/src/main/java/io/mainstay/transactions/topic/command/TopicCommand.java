@@ -40,7 +40,7 @@ public sealed interface TopicCommand {
 
     /// @throws io.mainstay.kernel.group.NewerFormatException if a later release wrote it
     static TopicCommand decode(int level, ByteBuffer bytes) {
-        FormatLevel.read(level);
+        FormatLevel.requireSupported(level);
         FieldReader in = new FieldReader(bytes);
         int kind = (int) in.number();
         return switch (kind) {

@@ -1,0 +1,246 @@
+package io.mainstay.kernel.blocks;
+
+import io.mainstay.platform.Disk;
+import io.mainstay.platform.Platform;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Blocks of one state machine in files, `<directory>/<number>.blocks` and a copy of each, see [TwinFiles], with [#BLOCKS] slots that are written once, in
+/// order.
+///
+/// A handle is file number × slots + slot + 1. A file goes when nothing in it is used and a snapshot that does without it is durable; a start begins a new
+/// file, with a number that no member has ever used: so others can take copies beside their own. Apply thread only, but for [#get].
+public final class FileBlockStore implements BlockStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FileBlockStore.class);
+
+    private static final int BLOCKS = 256;
+
+    /// Files, each with its copy, that stay open: as many queues can be read from different ones without opening any.
+    static final int MAX_OPEN_FILES = 16;
+
+    private final Disk disk;
+    private final String directory;
+    private final Map<Long, MirroredBlockFile> files = new ConcurrentHashMap<>();
+    private final ByteBuffer buffer = ByteBuffer.allocate(MirroredBlockFile.SLOT_BYTES);
+
+    /// When each file was used last, by a count of uses.
+    private final Map<Long, Long> lastUses = new ConcurrentHashMap<>();
+
+    private final AtomicLong useCounter = new AtomicLong();
+
+    /// Blocks in use, by file.
+    private final Map<Long, Integer> liveBlocks = new HashMap<>();
+
+    private final Set<Long> unsynced = new HashSet<>();
+
+    /// Files without a block in use: before the last snapshot was taken, and since.
+    private final Set<Long> deleteAfterThisSnapshot = new HashSet<>();
+
+    private final Set<Long> deleteAfterNextSnapshot = new HashSet<>();
+    private long file = -1;
+    private int slot = BLOCKS;
+
+    /// The first file has this number, or the next one if it is 0.
+    private final long firstFileNumber;
+
+    /// Files of one process, and bits to tell processes apart.
+    private static final int FILES_BITS = 14;
+
+    private static final int PROCESS_BITS = 40;
+
+    /// Those of the queues of a raft group.
+    public FileBlockStore(Platform platform, int group) {
+        this(platform, queueDirectory(group));
+    }
+
+    /// @param directory nobody else's: what is not in use there is deleted
+    public FileBlockStore(Platform platform, String directory) {
+        this(
+                platform.disk(),
+                directory,
+                platform.random().nextLong() >>> Long.SIZE - PROCESS_BITS << FILES_BITS);
+    }
+
+    /// Of a member that never gives its files to another one.
+    FileBlockStore(Disk disk, int group) {
+        this(disk, queueDirectory(group), 0);
+    }
+
+    private FileBlockStore(Disk disk, String directory, long firstFileNumber) {
+        this.disk = disk;
+        this.directory = directory;
+        this.firstFileNumber = firstFileNumber;
+    }
+
+    @Override
+    public String directory() {
+        return directory;
+    }
+
+    private static String queueDirectory(int group) {
+        return "index/" + group;
+    }
+
+    /// Removes what the queues of a raft group left that has no member here any more.
+    public static void deleteAll(Disk disk, int group) throws IOException {
+        deleteAll(disk, queueDirectory(group));
+    }
+
+    /// The same for others than queues.
+    public static void deleteAll(Disk disk, String directory) throws IOException {
+        for (String name : disk.list(directory)) {
+            disk.delete(directory + "/" + name);
+        }
+    }
+
+    @Override
+    public long put(long[] block) {
+        try {
+            if (slot == BLOCKS) {
+                startNewFile();
+            }
+            mirroredFile(file).write(slot, block, buffer);
+        } catch (IOException e) {
+            LOG.warn(
+                    "queue index: {} cannot be written; the block stays in memory: {}",
+                    disk.describe(directory),
+                    e.toString());
+            return 0;
+        }
+        unsynced.add(file);
+        liveBlocks.merge(file, 1, Integer::sum);
+        return file * BLOCKS + slot++ + 1;
+    }
+
+    private void startNewFile() throws IOException {
+        Set<Long> existing = new HashSet<>();
+        for (String name : disk.list(directory)) {
+            existing.add(MirroredBlockFile.numberOf(name));
+        }
+        file = firstFileNumber > 0 ? Math.max(file + 1, firstFileNumber) : existing.stream().reduce(file, Math::max) + 1;
+        while (existing.contains(file)) {
+            file++;
+        }
+        mirroredFile(file).create();
+        liveBlocks.put(file, 0);
+        slot = 0;
+    }
+
+    private MirroredBlockFile mirroredFile(long number) {
+        lastUses.put(number, useCounter.incrementAndGet());
+        return files.computeIfAbsent(
+                number, n -> new MirroredBlockFile(disk, directory, n, this::closeLeastRecentlyUsed));
+    }
+
+    /// A file was opened: those that nobody used for long are closed. Any thread.
+    private void closeLeastRecentlyUsed() {
+        List<Long> open = new ArrayList<>();
+        files.forEach(
+                (number, mirrored) -> {
+                    if (mirrored.isOpen()) {
+                        open.add(number);
+                    }
+                });
+        if (open.size() <= MAX_OPEN_FILES) {
+            return;
+        }
+        Map<Long, Long> lastUsesCopy = Map.copyOf(lastUses);
+        open.sort(Comparator.comparingLong(number -> lastUsesCopy.getOrDefault(number, 0L)));
+        for (long number : open.subList(0, open.size() - MAX_OPEN_FILES)) {
+            MirroredBlockFile mirrored = files.get(number);
+            if (mirrored != null) {
+                mirrored.close();
+            }
+        }
+    }
+
+    @Override
+    public long[] get(long handle) {
+        return mirroredFile((handle - 1) / BLOCKS).read((int) ((handle - 1) % BLOCKS));
+    }
+
+    @Override
+    public void free(long handle) {
+        long number = (handle - 1) / BLOCKS;
+        if (liveBlocks.merge(number, -1, Integer::sum) == 0 && (number != file || slot == BLOCKS)) {
+            deleteAfterNextSnapshot.add(number);
+        }
+    }
+
+    @Override
+    public void sync() {
+        try {
+            for (long number : unsynced) {
+                mirroredFile(number).sync();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        unsynced.clear();
+        closeLeastRecentlyUsed();
+        deleteAfterThisSnapshot.addAll(deleteAfterNextSnapshot);
+        deleteAfterNextSnapshot.clear();
+    }
+
+    @Override
+    public void onSnapshotDurable() {
+        deleteAfterThisSnapshot.forEach(this::delete);
+        deleteAfterThisSnapshot.clear();
+    }
+
+    private void delete(long number) {
+        liveBlocks.remove(number);
+        // It stays known as deleted as long as somebody who reads beside us may hold it.
+        mirroredFile(number).delete();
+        files.remove(number);
+        lastUses.remove(number);
+    }
+
+    @Override
+    public void onRestored(Iterable<Long> handles) {
+        liveBlocks.clear();
+        deleteAfterNextSnapshot.clear();
+        deleteAfterThisSnapshot.clear();
+        unsynced.clear();
+        slot = BLOCKS;
+        // Copies of another member may have taken the place of files that are open.
+        List<MirroredBlockFile> before = List.copyOf(files.values());
+        files.clear();
+        before.forEach(MirroredBlockFile::close);
+        Map<Long, Set<Integer>> slots = new TreeMap<>();
+        for (long handle : handles) {
+            long number = (handle - 1) / BLOCKS;
+            liveBlocks.merge(number, 1, Integer::sum);
+            slots.computeIfAbsent(number, n -> new TreeSet<>()).add((int) ((handle - 1) % BLOCKS));
+        }
+        Set<Long> unused = new TreeSet<>();
+        try {
+            for (String name : disk.list(directory)) {
+                unused.add(MirroredBlockFile.numberOf(name));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        unused.remove(-1L);
+        unused.removeAll(liveBlocks.keySet());
+        unused.forEach(this::delete);
+        slots.forEach((number, usedSlots) -> mirroredFile(number).repairIncomplete(usedSlots));
+    }
+}

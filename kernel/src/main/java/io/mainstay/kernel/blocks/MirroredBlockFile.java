@@ -1,0 +1,345 @@
+package io.mainstay.kernel.blocks;
+
+import io.mainstay.platform.Disk;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/// One file of blocks and its copy, the same bytes in both: what is damaged in one is read from the other and written again.
+///
+/// ```
+/// slot: magic (4) | crc32c of file number, slot and longs (4) | count of longs (8) | longs, big-endian
+/// ```
+/// Slots are written by the apply thread, each once; any thread reads. What is [closed][#close] opens itself again when it is needed.
+final class MirroredBlockFile {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MirroredBlockFile.class);
+
+    /// Names of both, behind the number.
+    static final List<String> SUFFIXES = List.of(".blocks", ".copy");
+
+    static final int MAX_LONGS = 4 * 1024;
+
+    private static final int MAGIC = 0x4D535132;
+
+    /// Of files that had no copy yet: the checksum is of the longs alone.
+    private static final int LEGACY_MAGIC = 0x4D535131;
+
+    private static final int HEADER_BYTES = 16;
+    static final int SLOT_BYTES = HEADER_BYTES + MAX_LONGS * Long.BYTES;
+
+    private final Disk disk;
+    private final String directory;
+    private final long number;
+    private final Disk.@Nullable File[] open = new Disk.File[SUFFIXES.size()];
+    private final Runnable onOpen;
+
+    // Guarded by this object, like what is open.
+
+    /// How many read or write now.
+    private int activeUsers;
+
+    /// What was written may not be on the disk: closed now, a file may hide that it failed.
+    private boolean unsynced;
+
+    private boolean deleted;
+
+    /// @param opened runs, on any thread, when a file was opened
+    MirroredBlockFile(Disk disk, String directory, long number, Runnable onOpen) {
+        this.disk = disk;
+        this.directory = directory;
+        this.number = number;
+        this.onOpen = onOpen;
+    }
+
+    /// The number of a file or copy of that name, or -1.
+    static long numberOf(String name) {
+        for (String suffix : SUFFIXES) {
+            if (name.endsWith(suffix)) {
+                return Long.parseLong(name.substring(0, name.length() - suffix.length()));
+            }
+        }
+        return -1;
+    }
+
+    private String name(int mirror) {
+        return directory + "/" + String.format("%012d", number) + SUFFIXES.get(mirror);
+    }
+
+    /// Makes both files; their names are durable on return.
+    void create() throws IOException {
+        synchronized (this) {
+            for (int mirror = 0; mirror < open.length; mirror++) {
+                open[mirror] = disk.open(name(mirror), true);
+            }
+            unsynced = true;
+        }
+        disk.syncDirectory(directory);
+        onOpen.run();
+    }
+
+    private interface FileOperation<T> {
+        T apply(Disk.File file) throws IOException;
+    }
+
+    /// Nobody closes the file meanwhile, but for its deletion.
+    private <T> T withFile(int mirror, FileOperation<T> operation) throws IOException {
+        Disk.File file;
+        boolean opens;
+        synchronized (this) {
+            opens = open[mirror] == null;
+            file = file(mirror);
+            activeUsers++;
+        }
+        try {
+            return operation.apply(file);
+        } finally {
+            synchronized (this) {
+                activeUsers--;
+            }
+            if (opens) {
+                onOpen.run();
+            }
+        }
+    }
+
+    private synchronized Disk.File file(int mirror) throws IOException {
+        Disk.File found = open[mirror];
+        if (found == null) {
+            if (deleted) {
+                throw new IOException(disk.describe(name(mirror)) + " is deleted");
+            }
+            found = disk.open(name(mirror), false);
+            open[mirror] = found;
+        }
+        return found;
+    }
+
+    /// @param buffer of [#SLOT_BYTES], to work in
+    void write(int slot, long[] block, ByteBuffer buffer) throws IOException {
+        ByteBuffer bytes = encode(slot, block, buffer);
+        synchronized (this) {
+            unsynced = true;
+        }
+        for (int mirror = 0; mirror < open.length; mirror++) {
+            withFile(
+                    mirror,
+                    file -> {
+                        file.write(bytes.duplicate(), (long) slot * SLOT_BYTES);
+                        return file;
+                    });
+        }
+    }
+
+    private ByteBuffer encode(int slot, long[] block, ByteBuffer into) {
+        into.clear().position(HEADER_BYTES);
+        into.asLongBuffer().put(block);
+        into.putInt(0, MAGIC).putInt(4, crc(slot, into, block.length)).putLong(8, block.length);
+        return into.position(0).limit(HEADER_BYTES + block.length * Long.BYTES);
+    }
+
+    private int crc(int slot, ByteBuffer bytes, int longs) {
+        CRC32C crc = new CRC32C();
+        crc.update(ByteBuffer.allocate(12).putLong(number).putInt(slot).flip());
+        return crcOfLongs(crc, bytes, longs);
+    }
+
+    private static int crcOfLongs(CRC32C crc, ByteBuffer bytes, int longs) {
+        crc.update(bytes.array(), HEADER_BYTES, longs * Long.BYTES);
+        return (int) crc.getValue();
+    }
+
+    /// The block in a slot.
+    ///
+    /// @throws IllegalStateException if both files are damaged there
+    long[] read(int slot) {
+        for (int mirror = 0; mirror < open.length; mirror++) {
+            long[] block = readFrom(mirror, slot);
+            if (block != null) {
+                if (mirror > 0) {
+                    repair(0, slot, block, true);
+                }
+                return block;
+            }
+        }
+        throw new IllegalStateException(
+                "queue index: %s and %s are both damaged at bytes %d to %d: restore the data directory from a backup"
+                        .formatted(
+                                disk.describe(name(0)),
+                                disk.describe(name(1)),
+                                (long) slot * SLOT_BYTES,
+                                (long) (slot + 1) * SLOT_BYTES));
+    }
+
+    /// What stands there; `null` if it is not what was written.
+    private long @Nullable [] readFrom(int mirror, int slot) {
+        ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES);
+        try {
+            withFile(mirror, file -> file.read(bytes, (long) slot * SLOT_BYTES));
+        } catch (IOException e) {
+            return null;
+        }
+        bytes.flip();
+        if (bytes.limit() < HEADER_BYTES) {
+            return null;
+        }
+        long count = bytes.getLong(8);
+        if (count <= 0
+                || count > MAX_LONGS
+                || bytes.limit() < HEADER_BYTES + count * Long.BYTES
+                || bytes.getInt(4) != expectedCrc(bytes, slot, (int) count)) {
+            return null;
+        }
+        long[] block = new long[(int) count];
+        bytes.position(HEADER_BYTES).asLongBuffer().get(block);
+        return block;
+    }
+
+    private int expectedCrc(ByteBuffer bytes, int slot, int longs) {
+        return switch (bytes.getInt(0)) {
+            case MAGIC -> crc(slot, bytes, longs);
+            case LEGACY_MAGIC -> crcOfLongs(new CRC32C(), bytes, longs);
+            default -> ~bytes.getInt(4);
+        };
+    }
+
+    /// Writes a slot again, durably; that it cannot be done harms nobody now.
+    private synchronized void repair(int mirror, int slot, long[] block, boolean logRepair) {
+        if (deleted) {
+            // Whoever reads it comes too late.
+            return;
+        }
+        String name = disk.describe(name(mirror));
+        try {
+            if (!disk.exists(name(mirror))) {
+                Disk.File before = open[mirror];
+                if (before != null) {
+                    before.close();
+                }
+                open[mirror] = disk.open(name(mirror), true);
+                disk.syncDirectory(directory);
+            }
+            Disk.File file = file(mirror);
+            file.write(
+                    encode(slot, block, ByteBuffer.allocate(SLOT_BYTES)),
+                    (long) slot * SLOT_BYTES);
+            file.sync();
+            if (logRepair) {
+                LOG.warn(
+                        "queue index: {} was damaged at bytes {} to {} and is written again from its copy; nothing is lost",
+                        name,
+                        (long) slot * SLOT_BYTES,
+                        (long) (slot + 1) * SLOT_BYTES);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "queue index: {} is damaged at bytes {} to {} and could not be written again from its copy: {}",
+                    name,
+                    (long) slot * SLOT_BYTES,
+                    (long) (slot + 1) * SLOT_BYTES,
+                    e.toString());
+        }
+    }
+
+    /// At a start: if one of the files is not there or too short, what is used of it is written again from the other.
+    ///
+    /// @param slots in use
+    void repairIncomplete(Iterable<Integer> slots) {
+        int last = 0;
+        for (int slot : slots) {
+            last = Math.max(last, slot);
+        }
+        for (int mirror = 0; mirror < open.length; mirror++) {
+            if (!isComplete(mirror, last)) {
+                LOG.warn(
+                        "queue index: {} is missing or cut off and is written again from its copy",
+                        disk.describe(name(mirror)));
+                for (int slot : slots) {
+                    long[] block = readFrom(mirror, slot) == null ? readFrom(1 - mirror, slot) : null;
+                    if (block != null) {
+                        repair(mirror, slot, block, false);
+                    }
+                }
+            }
+        }
+    }
+
+    private boolean isComplete(int mirror, int lastSlot) {
+        try {
+            return disk.exists(name(mirror))
+                    && withFile(mirror, Disk.File::size) > (long) lastSlot * SLOT_BYTES + HEADER_BYTES;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    void sync() throws IOException {
+        for (int mirror = 0; mirror < open.length; mirror++) {
+            withFile(
+                    mirror,
+                    file -> {
+                        file.sync();
+                        return file;
+                    });
+        }
+        synchronized (this) {
+            unsynced = false;
+        }
+    }
+
+    synchronized boolean isOpen() {
+        for (Disk.File file : open) {
+            if (file != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Closes what is open, unless somebody is at it or it is not synced.
+    synchronized void close() {
+        if (activeUsers > 0 || unsynced) {
+            return;
+        }
+        for (int mirror = 0; mirror < open.length; mirror++) {
+            Disk.File closing = open[mirror];
+            if (closing != null) {
+                open[mirror] = null;
+                try {
+                    closing.close();
+                } catch (IOException e) {
+                    LOG.warn(
+                            "queue index: {} could not be closed: {}",
+                            disk.describe(name(mirror)),
+                            e.toString());
+                }
+            }
+        }
+    }
+
+    /// Nobody opens them any more.
+    synchronized void delete() {
+        deleted = true;
+        for (int mirror = 0; mirror < open.length; mirror++) {
+            try {
+                Disk.File closing = open[mirror];
+                if (closing != null) {
+                    closing.close();
+                    open[mirror] = null;
+                }
+                disk.delete(name(mirror));
+            } catch (IOException e) {
+                LOG.warn(
+                        "queue index: {} could not be deleted and takes space until the node is started again: {}",
+                        disk.describe(name(mirror)),
+                        e.toString());
+            }
+        }
+    }
+}

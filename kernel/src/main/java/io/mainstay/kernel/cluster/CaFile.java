@@ -1,0 +1,54 @@
+package io.mainstay.kernel.cluster;
+
+import io.mainstay.platform.Disk;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+
+/// The authority as the data directory knew it last. `meta` has it, too, and a node that was away until its certificate ended hears nothing of `meta` before it has another one.
+final class CaFile {
+
+    private static final String FILE = "authority";
+    private static final int MAX_BYTES = 16 << 10;
+
+    private CaFile() {}
+
+    /// Null if there is none, or if it is damaged: it is written again as soon as the node hears of the others.
+    static @Nullable ClusterCa read(Disk disk) throws IOException {
+        if (!disk.exists(FILE)) {
+            return null;
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);
+        try (Disk.File file = disk.open(FILE, false)) {
+            file.read(bytes, 0);
+        }
+        byte[] encoded = new byte[bytes.flip().remaining()];
+        bytes.get(encoded);
+        try {
+            return ClusterCa.decode(encoded);
+        } catch (GeneralSecurityException | RuntimeException corrupt) {
+            return null;
+        }
+    }
+
+    /// @param encoded by [Authority#encode]
+    static void write(Disk disk, byte[] encoded) throws IOException {
+        String tempFile = FILE + ".tmp";
+        try (Disk.File file = disk.open(tempFile, true)) {
+            file.truncate(0);
+            file.write(ByteBuffer.wrap(encoded), 0);
+            file.sync();
+        }
+        disk.rename(tempFile, FILE);
+        disk.syncDirectory("");
+    }
+
+    static void delete(Disk disk) throws IOException {
+        if (disk.exists(FILE)) {
+            disk.delete(FILE);
+        }
+    }
+}

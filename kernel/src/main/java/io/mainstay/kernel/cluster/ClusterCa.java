@@ -1,0 +1,107 @@
+package io.mainstay.kernel.cluster;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.peer.JoinClient;
+import io.mainstay.kernel.peer.PeerKeys;
+
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+
+/// Certifies the nodes of a cluster. It lies in `meta`, so each node has it and renews its own certificate.
+public record ClusterCa(X509Certificate certificate, PrivateKey key) {
+
+    /// Of a node's certificate.
+    private static final Duration NODE_VALIDITY = Duration.ofDays(90);
+
+    /// What is left of a certificate when it is renewed.
+    private static final Duration RENEW_BEFORE_EXPIRY = Duration.ofDays(30);
+
+    /// What is left of the authority's own certificate when it is replaced.
+    private static final Duration ROTATE_BEFORE_EXPIRY = Duration.ofDays(365);
+
+    private static final String CURVE = "secp256r1";
+
+    /// A new one.
+    ///
+    /// @param cluster its id
+    public static ClusterCa create(String cluster, Instant now) throws GeneralSecurityException {
+        KeyPair pair = generateKeyPair();
+        return new ClusterCa(CertificateIssuer.issueCaCertificate(cluster, pair, now), pair.getPrivate());
+    }
+
+    private static KeyPair generateKeyPair() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec(CURVE));
+        return generator.generateKeyPair();
+    }
+
+    /// A new key and a certificate for a node.
+    public PeerKeys issueKeys(String cluster, int node, Instant now) throws GeneralSecurityException {
+        KeyPair pair = generateKeyPair();
+        return new PeerKeys(
+                certify(pair.getPublic(), cluster, node, now), pair.getPrivate(), certificate);
+    }
+
+    private X509Certificate certify(PublicKey publicKey, String cluster, int node, Instant now)
+            throws GeneralSecurityException {
+        return CertificateIssuer.issueNodeCertificate(
+                this, publicKey, PeerKeys.nameOf(cluster, node), "node " + node, now, now.plus(NODE_VALIDITY));
+    }
+
+    /// Whether a node should replace its keys.
+    public static boolean needsRenewal(PeerKeys keys, Instant now) {
+        return keys.certificate().getNotAfter().toInstant().isBefore(now.plus(RENEW_BEFORE_EXPIRY));
+    }
+
+    /// What an invitation says, so that who joins knows the cluster.
+    public byte[] fingerprint() throws GeneralSecurityException {
+        return JoinClient.fingerprint(certificate);
+    }
+
+    /// A short name by which nodes tell authorities apart.
+    static String fingerprintHex(X509Certificate ca) {
+        try {
+            return HexFormat.of().formatHex(JoinClient.fingerprint(ca));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /// Whether the cluster should have another one.
+    static boolean needsRotation(X509Certificate ca, Instant now) {
+        return ca.getNotAfter().toInstant().isBefore(now.plus(ROTATE_BEFORE_EXPIRY));
+    }
+
+    /// For `meta`.
+    public byte[] encode() throws GeneralSecurityException {
+        ByteBuffer out =
+                new FieldWriter(1_000)
+                        .bytes(certificate.getEncoded())
+                        .bytes(key.getEncoded())
+                        .finish();
+        byte[] bytes = new byte[out.remaining()];
+        out.get(bytes);
+        return bytes;
+    }
+
+    /// What [#encode] wrote.
+    public static ClusterCa decode(byte[] encoded) throws GeneralSecurityException {
+        FieldReader in = new FieldReader(ByteBuffer.wrap(encoded));
+        X509Certificate certificate = PeerKeys.certificate(in.bytes());
+        return new ClusterCa(
+                certificate,
+                KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(in.bytes())));
+    }
+}

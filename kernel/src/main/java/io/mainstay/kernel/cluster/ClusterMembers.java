@@ -1,0 +1,131 @@
+package io.mainstay.kernel.cluster;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The nodes of the cluster, and who may become one. Immutable.
+///
+/// @param byNode by raft id
+/// @param invitations by the hash of the token
+/// @param former data directories of members that have left, by raft id: voter sets still name them
+/// @param lastNode the highest id that was ever given
+/// @param authority see [MemberCommand.Authority]; null until somebody is invited
+/// @param otherAuthority see [MemberCommand.Authorities]; null most of the time
+public record ClusterMembers(
+        SortedMap<Integer, ClusterMember> byNode,
+        SortedMap<String, Invitation> invitations,
+        SortedMap<Integer, String> former,
+        int lastNode,
+        byte @Nullable [] authority,
+        byte @Nullable [] otherAuthority) {
+
+    /// @param endMs in the group's time
+    /// @param directory the data directory that joined with it; empty while nobody did. It may ask again: the answer may have been lost
+    public record Invitation(long endMs, String directory) {}
+
+    public static final ClusterMembers NONE =
+            new ClusterMembers(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), 0, null, null);
+
+    public ClusterMembers {
+        byNode = Collections.unmodifiableSortedMap(new TreeMap<>(byNode));
+        invitations = Collections.unmodifiableSortedMap(new TreeMap<>(invitations));
+        former = Collections.unmodifiableSortedMap(new TreeMap<>(former));
+    }
+
+    /// The member with that data directory, or null.
+    public @Nullable ClusterMember findByDirectory(String directory) {
+        for (ClusterMember member : byNode.values()) {
+            if (member.directory().equals(directory)) {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    /// The `node.id` of each member, by raft id.
+    public Map<Integer, String> names() {
+        Map<Integer, String> names = new TreeMap<>();
+        byNode.forEach((node, member) -> names.put(node, member.name()));
+        return names;
+    }
+
+    /// The lowest format level that all members read.
+    public int commonLevel() {
+        return byNode.values().stream().mapToInt(ClusterMember::level).min().orElse(0);
+    }
+
+    ClusterMembers with(ClusterMember member) {
+        TreeMap<Integer, ClusterMember> all = new TreeMap<>(byNode);
+        all.put(member.node(), member);
+        return new ClusterMembers(
+                all,
+                invitations,
+                former,
+                Math.max(lastNode, member.node()),
+                authority,
+                otherAuthority);
+    }
+
+    ClusterMembers without(int node) {
+        TreeMap<Integer, ClusterMember> all = new TreeMap<>(byNode);
+        ClusterMember left = all.remove(node);
+        TreeMap<Integer, String> removed = new TreeMap<>(former);
+        if (left != null) {
+            removed.put(node, left.directory());
+        }
+        return new ClusterMembers(all, invitations, removed, lastNode, authority, otherAuthority);
+    }
+
+    ClusterMembers with(SortedMap<String, Invitation> open) {
+        return new ClusterMembers(byNode, open, former, lastNode, authority, otherAuthority);
+    }
+
+    ClusterMembers with(byte[] secret) {
+        return with(secret, null);
+    }
+
+    ClusterMembers with(byte[] certifying, byte @Nullable [] other) {
+        return new ClusterMembers(byNode, invitations, former, lastNode, certifying, other);
+    }
+
+    void write(FieldWriter out) {
+        out.number(lastNode).bytesOrNull(authority).number(byNode.size());
+        byNode.values().forEach(member -> member.write(out));
+        out.number(invitations.size());
+        invitations.forEach(
+                (token, each) -> out.text(token).number(each.endMs).text(each.directory));
+        out.number(former.size());
+        former.forEach((node, directory) -> out.number(node).text(directory));
+        if (otherAuthority != null) {
+            // Who does not look here does not know the level that it takes to get here.
+            out.bytesOrNull(otherAuthority);
+        }
+    }
+
+    static ClusterMembers read(FieldReader in) {
+        int last = (int) in.number();
+        byte[] authority = in.bytesOrNull();
+        TreeMap<Integer, ClusterMember> all = new TreeMap<>();
+        for (int left = in.count(1); left > 0; left--) {
+            ClusterMember member = ClusterMember.read(in);
+            all.put(member.node(), member);
+        }
+        TreeMap<String, Invitation> invitations = new TreeMap<>();
+        for (int left = in.count(2); left > 0; left--) {
+            invitations.put(in.text(), new Invitation(in.number(), in.text()));
+        }
+        TreeMap<Integer, String> former = new TreeMap<>();
+        for (int left = in.count(2); left > 0; left--) {
+            former.put((int) in.number(), in.text());
+        }
+        return new ClusterMembers(
+                all, invitations, former, last, authority, in.hasMore() ? in.bytesOrNull() : null);
+    }
+}

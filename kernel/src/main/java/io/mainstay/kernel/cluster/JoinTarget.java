@@ -1,0 +1,7 @@
+package io.mainstay.kernel.cluster;
+
+/// An invitation as a node is started with it.
+///
+/// @param address of any member, `host:port`
+/// @param token as [Cluster#invite] gave it
+public record JoinTarget(String address, String token) {}

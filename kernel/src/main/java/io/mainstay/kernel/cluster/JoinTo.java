@@ -1,7 +1,0 @@
-package io.mainstay.kernel.cluster;
-
-/// An invitation as a node is started with it.
-///
-/// @param address of any member, `host:port`
-/// @param token as [Cluster#invite] gave it
-public record JoinTo(String address, String token) {}

@@ -1,0 +1,118 @@
+package io.mainstay.kernel.cluster;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.peer.JoinClient;
+import io.mainstay.kernel.peer.TcpPeerLink;
+import io.mainstay.platform.Disk;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// Whether this node still belongs to its cluster. Who has taken it out does not talk to it any more; so whoever does not talk to it is asked, as a stranger would.
+final class MembershipCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipCheck.class);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /// For who is known to be there: on a busy machine it takes its time.
+    private static final Duration REACHABLE_PEER_TIMEOUT = Duration.ofSeconds(10);
+
+    static final String REMOVED_MESSAGE =
+            "this node was taken out of its cluster, and its data directory belongs to none: start it with --discard, which puts aside what is there, and it can join"
+                    + " again as a new node";
+
+    private final Disk disk;
+    private final TcpPeerLink link;
+    private final NodeKeyManager keys;
+    private final MembersMachine machine;
+    private final RaftGroups groups;
+    private final CompletableFuture<String> removed;
+    private final RemovalProbeSchedule schedule = new RemovalProbeSchedule();
+
+    /// @param removed completes with a sentence for people when this node was taken out
+    MembershipCheck(
+            Disk disk,
+            TcpPeerLink link,
+            NodeKeyManager keys,
+            MembersMachine machine,
+            RaftGroups groups,
+            CompletableFuture<String> removed) {
+        this.disk = disk;
+        this.link = link;
+        this.keys = keys;
+        this.machine = machine;
+        this.groups = groups;
+        this.removed = removed;
+    }
+
+    /// Once a second.
+    ///
+    /// @param others where the other nodes are, as far as this one knows
+    void tick(Map<Integer, String> others) {
+        if (removed.isDone()) {
+            return;
+        }
+        Map<Integer, RemovalProbeSchedule.LinkState> linkStates = new HashMap<>();
+        others.keySet().forEach(node -> linkStates.put(node, linkState(node)));
+        List<Integer> toProbe = schedule.peersToProbe(linkStates, groups.meta().hasLiveLeader());
+        if (groups.directoryId().equals(machine.members().former().get(groups.nodeId()))
+                || others.entrySet().stream()
+                        .filter(other -> toProbe.contains(other.getKey()))
+                        .anyMatch(other -> probeReportsRemoval(other.getKey(), other.getValue()))) {
+            markRemoved();
+            removed.complete(REMOVED_MESSAGE);
+        }
+    }
+
+    private RemovalProbeSchedule.LinkState linkState(int node) {
+        if (link.isConnected(node)) {
+            return RemovalProbeSchedule.LinkState.CONNECTED;
+        }
+        return link.isRejectedBy(node) ? RemovalProbeSchedule.LinkState.REJECTED : RemovalProbeSchedule.LinkState.UNREACHABLE;
+    }
+
+    /// Begins with an empty token, as no invitation does, and a number of its own: see [Greeting#question].
+    static final int REQUEST_TYPE = 2;
+
+    /// Encodes the request that checks whether a data directory was removed from the cluster.
+    static ByteBuffer encodeRequest(String directoryId) {
+        return new FieldWriter(64).bytes(new byte[0]).number(REQUEST_TYPE).text(directoryId).finish();
+    }
+
+    /// @param question behind its number
+    static ByteBuffer encodeResponse(FieldReader request, ClusterMembers members) {
+        return new FieldWriter(16).flag(members.former().containsValue(request.text())).finish();
+    }
+
+    /// False if it does not answer, or knows nothing of it.
+    private boolean probeReportsRemoval(int node, String address) {
+        Duration timeout = link.isRejectedBy(node) ? REACHABLE_PEER_TIMEOUT : TIMEOUT;
+        ByteBuffer request = encodeRequest(groups.directoryId());
+        try {
+            ByteBuffer response =
+                    JoinClient.call(PeerAddressBook.parseAddress(address), keys.caFingerprint(), request, timeout);
+            return new FieldReader(response).flag();
+        } catch (IOException | RuntimeException unreachable) {
+            return false;
+        }
+    }
+
+    private void markRemoved() {
+        try {
+            ClusterDirectory.markRemoved(disk);
+        } catch (IOException e) {
+            LOG.warn("that this node was removed could not be written down: {}", e.toString());
+        }
+    }
+}

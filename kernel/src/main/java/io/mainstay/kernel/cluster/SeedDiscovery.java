@@ -1,0 +1,122 @@
+package io.mainstay.kernel.cluster;
+
+import io.mainstay.kernel.peer.JoinClient;
+import io.mainstay.platform.Secrets;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// How an empty directory finds its cluster without an invitation: it asks all other [FirstNodes], again and again.
+///
+/// | the others | this node |
+/// |---|---|
+/// | one is in a cluster | joins that |
+/// | all are there, and all are new | founds the cluster if it is the first of the list; else it waits for the first |
+/// | some are away | waits: they may have a cluster |
+///
+/// So there are never two clusters, not even after the first node has lost its disk.
+final class SeedDiscovery {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SeedDiscovery.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final long RETRY_BACKOFF_MS = 300;
+    private static final long LOG_INTERVAL_MS = 10_000;
+
+    private final SeedNodes nodes;
+    private long waitedMs;
+
+    SeedDiscovery(SeedNodes nodes) {
+        this.nodes = nodes;
+    }
+
+    /// Where somebody is who says how far it is, with the token that opens it.
+    private record SeedResponse(String address, SeedStatus status, JoinToken token) {}
+
+    /// Asks to be let in.
+    interface Joiner {
+        /// @throws IOException with a sentence for people if it did not succeed
+        void join(JoinTarget to) throws IOException;
+    }
+
+    /// Waits for as long as it takes.
+    ///
+    /// @return whether this node is in a cluster through `entry`; if not, it is to found one
+    boolean discoverAndJoin(Joiner joiner) throws IOException {
+        while (true) {
+            List<String> waitReasons = new ArrayList<>();
+            boolean allNew = true;
+            for (String other : nodes.others()) {
+                SeedResponse response = probe(other, waitReasons);
+                allNew &= response != null && response.status.state() == SeedStatus.State.NEW;
+                if (response != null && response.status.state() == SeedStatus.State.MEMBER) {
+                    try {
+                        joiner.join(new JoinTarget(other, response.token.encode()));
+                        return true;
+                    } catch (IOException rejected) {
+                        waitReasons.add(String.valueOf(rejected.getMessage()));
+                    }
+                }
+            }
+            if (allNew && nodes.isBootstrapNode()) {
+                LOG.info("founds a cluster with {}", String.join(", ", nodes.others()));
+                return false;
+            }
+            if (allNew) {
+                waitReasons.add(nodes.addresses().getFirst() + " is to found the cluster");
+            }
+            backOff(waitReasons);
+        }
+    }
+
+    private @Nullable SeedResponse probe(String other, List<String> waitReasons) {
+        byte[] nonce = Secrets.bytes(SeedStatus.NONCE_BYTES);
+        try {
+            JoinClient.UnverifiedResponse reply =
+                    JoinClient.callUnverified(PeerAddressBook.parseAddress(other), SeedStatus.encodeRequest(nonce), TIMEOUT);
+            SeedStatus status =
+                    SeedStatus.decodeResponse(reply.response(), nodes.secret(), nonce, reply.fingerprint());
+            if (status.state() == SeedStatus.State.NEW
+                    && !status.nodes().equals(nodes.addresses())) {
+                waitReasons.add(
+                        "%s was told other cluster.nodes: %s"
+                                .formatted(other, String.join(", ", status.nodes())));
+                return null;
+            }
+            if (status.state() == SeedStatus.State.STARTING) {
+                waitReasons.add(other + " starts");
+            }
+            return new SeedResponse(
+                    other, status, new JoinToken(reply.fingerprint(), nodes.secret().token()));
+        } catch (IOException | RuntimeException e) {
+            waitReasons.add("%s: %s".formatted(other, reason(e)));
+            return null;
+        }
+    }
+
+    private static String reason(Exception e) {
+        return e instanceof java.net.UnknownHostException
+                ? "its name is unknown"
+                : String.valueOf(e.getMessage());
+    }
+
+    private void backOff(List<String> waitReasons) throws IOException {
+        if (waitedMs % LOG_INTERVAL_MS < RETRY_BACKOFF_MS) {
+            LOG.info("waits for its cluster: {}", String.join("; ", waitReasons));
+        }
+        waitedMs += RETRY_BACKOFF_MS;
+        try {
+            TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while it waited for its cluster");
+        }
+    }
+}

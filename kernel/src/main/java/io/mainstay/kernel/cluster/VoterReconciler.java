@@ -1,0 +1,219 @@
+package io.mainstay.kernel.cluster;
+
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroup.GroupStatus;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.peer.TcpPeerLink;
+import io.mainstay.platform.Clock;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Brings the voters and leaders of the groups that are led here to what [VoterPlan] says: one step at a time. One thread.
+final class VoterReconciler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(VoterReconciler.class);
+
+    /// A node that answers for so long has caught up, as a rule, and may lead again.
+    private static final long STABLE_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /// Before a group is handed over a second time; doubles with each further one.
+    private static final long TRANSFER_BACKOFF_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private static final int MAX_DOUBLINGS = 5;
+
+    private final RaftGroups groups;
+    private final MembersMachine members;
+    private final TcpPeerLink link;
+    private final LeaderFitness fitness;
+    private final Clock clock;
+
+    /// Groups of which a voter is being changed.
+    private final Set<Integer> changing = java.util.concurrent.ConcurrentHashMap.newKeySet();
+
+    private final Map<Integer, Long> reachableSince = new HashMap<>();
+
+    /// By group: a successor that is slow may not get it, and each attempt costs its clients a moment.
+    private final Map<Integer, TransferBackoff> transferred = new HashMap<>();
+
+    /// @param count of attempts from here since this node led it rightly
+    private record TransferBackoff(int count, long nextAt) {}
+
+    /// The worst recent [ImpairmentFailover#severity] of a node, and when it was last seen.
+    private record Impaired(int severity, long at) {}
+
+    /// By node. An entry stays for [#STEADY_NANOS], so that a disk which hovers at its watermark
+    /// does not move leaders back and forth.
+    private final Map<Integer, Impaired> impaired = new HashMap<>();
+
+    VoterReconciler(
+            RaftGroups groups,
+            MembersMachine members,
+            TcpPeerLink link,
+            LeaderFitness fitness,
+            Clock clock) {
+        this.groups = groups;
+        this.members = members;
+        this.link = link;
+        this.fitness = fitness;
+        this.clock = clock;
+    }
+
+    /// Once a second.
+    void reconcile() {
+        ClusterMembers now = members.members();
+        if (now.byNode().size() < 2) {
+            return;
+        }
+        long at = clock.nanoTime();
+        recordImpairments(now, at);
+        Set<Integer> reachable = new HashSet<>();
+        Set<Integer> stable = new HashSet<>();
+        for (ClusterMember member : now.byNode().values()) {
+            int node = member.node();
+            if (node != groups.nodeId() && !link.isConnected(node)) {
+                reachableSince.remove(node);
+                continue;
+            }
+            reachable.add(node);
+            if (at - reachableSince.computeIfAbsent(node, key -> at) >= STABLE_NANOS
+                    && fitness.hasStarted(member)) {
+                stable.add(node);
+            }
+        }
+        boolean transferred = false;
+        for (RaftGroup group : groups.hosted()) {
+            GroupKind kind = group.info().kind();
+            GroupStatus status = group.status();
+            if (kind.isNodeLocal()
+                    || status.role() != RaftGroup.Role.LEADER
+                    || changing.contains(status.id())) {
+                continue;
+            }
+            Collection<ClusterMember> groupMembers =
+                    kind == GroupKind.QUEUES
+                            ? VoterPlan.forDataGroups(now.byNode().values())
+                            : now.byNode().values();
+            VoterPlan.Change change =
+                    kind == GroupKind.QUEUES
+                            ? VoterPlan.nextChange(
+                                    groupMembers,
+                                    caughtUpNodes(status.id(), reachable),
+                                    status.voters(),
+                                    VoterPlan.REPLICAS)
+                            : VoterPlan.nextChange(groupMembers, reachable, status.voters());
+            boolean removesSelf = change != null && !change.add() && change.node() == groups.nodeId();
+            if (removesSelf && !transferred && rebalanceLeader(kind, status, stable, groupMembers)) {
+                // Who leads from here on takes the vote of this node.
+                transferred = true;
+            } else if (change != null) {
+                changeVoter(status, change, now);
+            } else if (!transferred) {
+                transferred = rebalanceLeader(kind, status, stable, groupMembers);
+            }
+        }
+    }
+
+    private void recordImpairments(ClusterMembers now, long at) {
+        impaired.values().removeIf(last -> at - last.at() >= STABLE_NANOS);
+        for (int node : now.byNode().keySet()) {
+            int severity = ImpairmentFailover.severity(fitness.impairments(node));
+            if (severity > 0 && severity >= severity(node)) {
+                impaired.put(node, new Impaired(severity, at));
+            }
+        }
+    }
+
+    private int severity(int node) {
+        Impaired last = impaired.get(node);
+        return last == null ? 0 : last.severity();
+    }
+
+    private List<Integer> leastImpaired(List<Integer> voters) {
+        int minSeverity = voters.stream().mapToInt(this::severity).min().orElse(0);
+        return voters.stream().filter(voter -> severity(voter) == minSeverity).toList();
+    }
+
+    /// Not every node has replicas of queues, and one that still gets what they hold is no use as a voter.
+    private Set<Integer> caughtUpNodes(int group, Set<Integer> reachable) {
+        Set<Integer> caughtUp = new HashSet<>(groups.followers(group));
+        caughtUp.add(groups.nodeId());
+        caughtUp.retainAll(reachable);
+        return caughtUp;
+    }
+
+    private void changeVoter(GroupStatus group, VoterPlan.Change change, ClusterMembers now) {
+        ClusterMember member = now.byNode().get(change.node());
+        String directory = member == null ? now.former().get(change.node()) : member.directory();
+        if (directory == null) {
+            return;
+        }
+        changing.add(group.id());
+        (change.add()
+                        ? groups.addVoter(group.id(), change.node(), directory)
+                        : groups.removeVoter(group.id(), change.node(), directory))
+                .whenComplete(
+                        (rejection, failure) -> {
+                            changing.remove(group.id());
+                            if (failure == null && rejection.isEmpty()) {
+                                LOG.info(
+                                        "{} {} raft group {}",
+                                        link.displayName(change.node()),
+                                        change.add() ? "votes in" : "votes no more in",
+                                        group.name());
+                            } else {
+                                LOG.debug(
+                                        "voters of raft group {}: {}",
+                                        group.name(),
+                                        failure == null ? rejection : failure.toString());
+                            }
+                        });
+    }
+
+    /// One node leads a group more of a kind where they cannot be even: not the same one of each kind.
+    private static int roundRobinIndex(GroupKind kind, int group) {
+        return kind.number(group) - 1 + (kind == GroupKind.QUEUES ? 1 : 0);
+    }
+
+    /// True if a group was handed over.
+    private boolean rebalanceLeader(
+            GroupKind kind, GroupStatus group, Set<Integer> stable, Collection<ClusterMember> members) {
+        List<Integer> mayLead = VoterPlan.eligibleLeaders(members, leastImpaired(group.voters()));
+        Set<Integer> ready = kind == GroupKind.QUEUES ? caughtUpNodes(group.id(), stable) : stable;
+        if (!ready.containsAll(mayLead)) {
+            // Not while somebody is away, or has just come back.
+            return false;
+        }
+        boolean assigned = members.stream().anyMatch(each -> each.preferredLeaderGroups().contains(group.id()));
+        if (groups.timeoutFactor() > 1 && mayLead.contains(groups.nodeId()) && !assigned) {
+            // An overloaded node's elections take seconds: an even spread is not worth that.
+            return false;
+        }
+        int preferred =
+                VoterPlan.preferredLeader(
+                        group.id(), roundRobinIndex(kind, group.id()), members, group.voters(), mayLead);
+        if (preferred == groups.nodeId()) {
+            transferred.remove(group.id());
+            return false;
+        }
+        long now = clock.nanoTime();
+        TransferBackoff before = transferred.getOrDefault(group.id(), new TransferBackoff(0, now));
+        if (now - before.nextAt < 0) {
+            return false;
+        }
+        long wait = TRANSFER_BACKOFF_NANOS << Math.min(before.count, MAX_DOUBLINGS);
+        transferred.put(group.id(), new TransferBackoff(before.count + 1, now + wait));
+        LOG.info("raft group {} is handed over to {}", group.name(), link.displayName(preferred));
+        groups.resign(group.id(), preferred);
+        return true;
+    }
+}

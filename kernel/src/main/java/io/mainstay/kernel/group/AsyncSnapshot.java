@@ -1,0 +1,104 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.kernel.group.StateMachine.FrozenState;
+import io.mainstay.platform.Threads;
+
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.concurrent.CancellationException;
+
+/// A snapshot that a thread of its own writes while the group applies more.
+///
+/// @see StateMachine#frozen
+final class AsyncSnapshot {
+
+    final OffsetAndEpoch id;
+    final long timeMs;
+    final long entryBytes;
+
+    /// Bytes of the log since the snapshot before it.
+    final long logBytes;
+
+    /// See [Machines#bodiesNeededFrom], at its moment.
+    final long payloadsFrom;
+
+    private volatile boolean cancelled;
+    private volatile boolean done;
+    private long stateBytes;
+    private @Nullable Throwable failure;
+    private Threads.@Nullable Handle writer;
+
+    AsyncSnapshot(OffsetAndEpoch id, long timeMs, long entryBytes, long logBytes, long payloadsFrom) {
+        this.id = id;
+        this.timeMs = timeMs;
+        this.entryBytes = entryBytes;
+        this.logBytes = logBytes;
+        this.payloadsFrom = payloadsFrom;
+    }
+
+    /// @param then runs on the writer's thread at the end
+    void start(Threads threads, String group, SnapshotStore snapshots, FrozenState state, Runnable onDone) {
+        writer =
+                threads.start(
+                        "mainstay-snapshot-" + group,
+                        () -> {
+                            try {
+                                stateBytes = write(snapshots, state);
+                            } catch (IOException | RuntimeException | Error e) {
+                                failure = e;
+                            }
+                            done = true;
+                            onDone.run();
+                        });
+    }
+
+    private long write(SnapshotStore snapshots, FrozenState state) throws IOException {
+        return snapshots.writeState(
+                id,
+                timeMs,
+                entryBytes,
+                sink ->
+                        state.snapshot(
+                                bytes -> {
+                                    if (cancelled) {
+                                        throw new CancellationException("nobody wants it any more");
+                                    }
+                                    sink.write(bytes);
+                                }));
+    }
+
+    boolean isDone() {
+        return done;
+    }
+
+    /// Once it is done: bytes of the state.
+    ///
+    /// @throws IOException if it could not be written
+    long stateBytes() throws IOException {
+        switch (failure) {
+            case null -> {
+                return stateBytes;
+            }
+            case IOException io -> throw io;
+            case RuntimeException unchecked -> throw unchecked;
+            case Error error -> throw error;
+            default -> throw new IOException(failure);
+        }
+    }
+
+    /// Ends it as soon as may be.
+    void cancel() {
+        cancelled = true;
+    }
+
+    /// The same, and waits for it. Any thread.
+    void cancelAndJoin() {
+        cancel();
+        Threads.Handle running = writer;
+        if (running != null) {
+            running.close();
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.kernel.journal.UncheckedRange;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// The bodies of a group over its rebuilds, each of which makes new ones. Joins the chunks of large bodies.
+record ChunkJoiningPayloadStore(Supplier<PayloadStore> delegate, LargeCommands layout) implements PayloadStore {
+
+    @Override
+    public @Nullable ByteBuffer cached(long address, int bytes) {
+        return layout.isChunked(bytes) ? null : delegate.get().cached(address, bytes);
+    }
+
+    @Override
+    public ByteBuffer read(long address, int bytes) throws IOException {
+        if (!layout.isChunked(bytes)) {
+            return delegate.get().read(address, bytes);
+        }
+        ByteBuffer joined = ByteBuffer.allocate(bytes);
+        for (Chunk chunk : chunks(address, bytes)) {
+            joined.put(delegate.get().read(chunk.address(), chunk.bytes()).duplicate());
+        }
+        return joined.flip();
+    }
+
+    @Override
+    public List<Chunk> chunks(long address, int bytes) {
+        return layout.chunks(address, bytes);
+    }
+
+    @Override
+    public @Nullable UncheckedRange unchecked(long address, int bytes) {
+        return layout.isChunked(bytes) ? null : delegate.get().unchecked(address, bytes);
+    }
+}

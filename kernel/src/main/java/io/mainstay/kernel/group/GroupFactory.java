@@ -1,0 +1,77 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.kernel.group.GroupApplier.SnapshotListener;
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.platform.Platform;
+
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// What the groups of this node are put together from, at its start and again when one is rebuilt.
+///
+/// @param asksOthers whether a piece of a snapshot is under way from another node: one at a time, for all groups
+record GroupFactory(
+        RaftGroupsConfig config,
+        Platform platform,
+        Journal journal,
+        GroupWiring wiring,
+        NodeIdentity identity,
+        InitialVoters initialVoters,
+        PayloadCache payloadCache,
+        RaftOutbox outbox,
+        GroupCommit commit,
+        WorkSignal driverSignal,
+        WorkSignal applySignal,
+        AtomicBoolean snapshotFetchInFlight) {
+
+    /// Parts that know nothing of the journal yet: its records are replayed into them.
+    GroupStorage newStorage(int id) throws IOException {
+        return GroupStorage.open(
+                id, identity.nodeId(), identity.bootstraps(id), platform, journal, payloadCache, wiring);
+    }
+
+    LocalGroup newGroup(GroupStorage storage) {
+        return new LocalGroup(
+                GroupInfo.of(storage.id()),
+                identity.nodeId(),
+                config,
+                journal,
+                storage.log(),
+                storage.payloads(),
+                platform.clock(),
+                wiring.newClock(storage.id(), platform.clock()),
+                wiring.rules(),
+                outbox,
+                platform.random().nextLong(),
+                commit,
+                wiring.largeCommands(),
+                driverSignal,
+                applySignal);
+    }
+
+    GroupApplier newApplier(LocalGroup group, GroupStorage storage, StateMachineSet machines, SnapshotListener listener) {
+        return new GroupApplier(
+                group,
+                storage.log(),
+                machines,
+                storage.snapshots(),
+                storage.payloads(),
+                config,
+                listener,
+                platform.threads(),
+                applySignal::wake);
+    }
+
+    GroupEngine newEngine(LocalGroup group, GroupStorage storage) {
+        storage.payloads()
+                .setRepair(
+                        new PayloadRepair(
+                                storage.id(),
+                                wiring.link(),
+                                () ->
+                                        group.status().voters().stream()
+                                                .filter(node -> node != identity.nodeId())
+                                                .toList()));
+        return storage.newEngine(group, identity, initialVoters, platform, outbox, wiring, applySignal, snapshotFetchInFlight);
+    }
+}

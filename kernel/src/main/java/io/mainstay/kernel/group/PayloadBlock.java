@@ -1,0 +1,167 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.journal.UncheckedRange;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/// What was still needed of a range of addresses when older records were given up for it: a record of type
+/// [io.mainstay.kernel.journal.RecordType#BODIES], whose header has the range.
+///
+/// ```
+/// decidedAt (8) | count (4) | for each body: address (8), place behind this table (4) | bodies
+/// ```
+/// Big-endian, in order of address.
+///
+/// @param decidedAt the last offset that was applied when it was decided what is needed: a state behind that asks for nothing else
+record PayloadBlock(long start, long end, long recordEnd, int dataBytes, long livenessOffset)
+        implements PayloadRecord {
+
+    private static final int HEADER_BYTES = 12;
+    private static final int ENTRY_BYTES = 12;
+
+    static PayloadBlock replayed(long start, long end, long recordEnd, ByteBuffer data) {
+        return new PayloadBlock(
+                start, end, recordEnd, data.remaining(), data.getLong(data.position()));
+    }
+
+    @Override
+    public @Nullable ByteBuffer cached(long address, int bytes) {
+        return null;
+    }
+
+    @Override
+    public Content load(Journal journal) throws IOException {
+        ByteBuffer data = PayloadRecord.read(this, journal);
+        return (address, bytes) -> slice(data, address, bytes);
+    }
+
+    /// Known without reading the table only for a body that fills the block, as a chunk of a large
+    /// body does.
+    @Override
+    public @Nullable UncheckedRange unchecked(Journal journal, long address, int bytes) {
+        int table = HEADER_BYTES + ENTRY_BYTES;
+        if (dataBytes != table + bytes) {
+            return null;
+        }
+        UncheckedRange first = journal.payloadRange(recordEnd, dataBytes, HEADER_BYTES, Long.BYTES);
+        UncheckedRange payload = journal.payloadRange(recordEnd, dataBytes, table, bytes);
+        return first == null || payload == null ? null : new SinglePayload(address, first, payload);
+    }
+
+    /// @param storedAddress the first one in the table: a reader with an old view may ask for a body
+    ///     that was released, and must not get another one of the same size
+    private record SinglePayload(long address, UncheckedRange storedAddress, UncheckedRange payload)
+            implements UncheckedRange {
+
+        @Override
+        public boolean isInMemory() {
+            return payload.isInMemory();
+        }
+
+        @Override
+        public boolean copyTo(ByteBuffer target) {
+            ByteBuffer stored = ByteBuffer.allocate(Long.BYTES);
+            return storedAddress.copyTo(stored)
+                    && stored.getLong(0) == address
+                    && payload.copyTo(target);
+        }
+    }
+
+    /// @param whole a payload
+    static ByteBuffer slice(ByteBuffer data, long address, int bytes) throws IOException {
+        int count = data.getInt(Long.BYTES);
+        int low = 0;
+        int high = count - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (addressOf(data, middle) <= address) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        int payloads = HEADER_BYTES + count * ENTRY_BYTES;
+        int first = positionOf(data, low);
+        int limit = low + 1 < count ? positionOf(data, low + 1) : data.limit() - payloads;
+        long from = first + address - addressOf(data, low);
+        if (from < first || from + bytes > limit) {
+            throw new PayloadReleasedException(
+                    "no bytes at address " + address + ": they were let go when others were moved");
+        }
+        return data.slice(payloads + (int) from, bytes);
+    }
+
+    private static long addressOf(ByteBuffer data, int index) {
+        return data.getLong(HEADER_BYTES + index * ENTRY_BYTES);
+    }
+
+    private static int positionOf(ByteBuffer data, int index) {
+        return data.getInt(HEADER_BYTES + index * ENTRY_BYTES + Long.BYTES);
+    }
+
+    /// Gathers the bodies of a block. One thread.
+    static final class Builder {
+        private final long start;
+        private long end;
+        private long[] addresses = new long[16];
+        private int[] positions = new int[16];
+        private int count;
+        private byte[] payloads = new byte[1024];
+        private int length;
+
+        Builder(long start) {
+            this.start = start;
+            this.end = start;
+        }
+
+        void add(long address, ByteBuffer payload) {
+            if (count == addresses.length) {
+                addresses = Arrays.copyOf(addresses, 2 * count);
+                positions = Arrays.copyOf(positions, 2 * count);
+            }
+            addresses[count] = address;
+            positions[count++] = length;
+            int bytes = payload.remaining();
+            if (length + bytes > payloads.length) {
+                payloads = Arrays.copyOf(payloads, Math.max(length + bytes, 2 * payloads.length));
+            }
+            payload.duplicate().get(payloads, length, bytes);
+            length += bytes;
+        }
+
+        /// Everything below `address` that is needed was added.
+        void extendTo(long address) {
+            end = address;
+        }
+
+        long start() {
+            return start;
+        }
+
+        long end() {
+            return end;
+        }
+
+        boolean isEmpty() {
+            return count == 0;
+        }
+
+        int bytes() {
+            return HEADER_BYTES + count * ENTRY_BYTES + length;
+        }
+
+        ByteBuffer encode(long livenessOffset) {
+            ByteBuffer data = ByteBuffer.allocate(bytes());
+            data.putLong(livenessOffset).putInt(count);
+            for (int i = 0; i < count; i++) {
+                data.putLong(addresses[i]).putInt(positions[i]);
+            }
+            return data.put(payloads, 0, length).flip();
+        }
+    }
+}

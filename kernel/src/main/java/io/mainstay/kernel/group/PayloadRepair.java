@@ -1,0 +1,120 @@
+package io.mainstay.kernel.group;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/// Bodies that the disk of this member gives back damaged, from other members. When their record is moved to the journal's end they are whole here, too.
+///
+/// Asks and waits: not for the kernel's threads.
+final class PayloadRepair {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PayloadRepair.class);
+
+    /// Of an answer, unless one body is larger.
+    private static final int BLOCK_BYTES = 256 << 10;
+
+    private static final long TIMEOUT_SECONDS = 10;
+
+    /// A member that has just applied something says so only when that is synced.
+    private static final int MAX_ATTEMPTS = 20;
+
+    private static final long RETRY_MS = 50;
+
+    private final int group;
+    private final PeerLink peers;
+    private final BulkLink link;
+    private final Supplier<List<Integer>> otherVoters;
+
+    /// @param others nodes with a vote in the group, but for this one
+    PayloadRepair(int group, PeerLink peers, Supplier<List<Integer>> otherVoters) {
+        this.group = group;
+        this.peers = peers;
+        this.link = peers.bulk();
+        this.otherVoters = otherVoters;
+    }
+
+    /// What others have of a record.
+    ///
+    /// @param to where its addresses end
+    /// @param why it cannot be read here: thrown where nobody has it
+    PayloadRecord.Content remoteContent(long to, IOException cause) {
+        return new RemoteContent(to, cause);
+    }
+
+    /// One block at a time, as it is asked for. One thread.
+    private final class RemoteContent implements PayloadRecord.Content {
+        private final long to;
+        private final IOException cause;
+        private long from;
+        private long reached;
+        private ByteBuffer block = ByteBuffer.allocate(0);
+
+        RemoteContent(long to, IOException cause) {
+            this.to = to;
+            this.cause = cause;
+        }
+
+        @Override
+        public ByteBuffer slice(long address, int bytes) throws IOException {
+            if (address < from || address >= reached) {
+                fetch(address);
+            }
+            return PayloadBlock.slice(block, address, bytes);
+        }
+
+        private void fetch(long address) throws IOException {
+            for (int node : otherVoters.get()) {
+                try {
+                    ByteBuffer response = request(node, address);
+                    long end = response.getLong();
+                    if (end > address && response.hasRemaining()) {
+                        LOG.warn(
+                                "raft group {}: bodies from address {} on are damaged here and come from {}: {}",
+                                group,
+                                address,
+                                peers.displayName(node),
+                                cause.getMessage());
+                        from = address;
+                        reached = end;
+                        block = response.slice();
+                        return;
+                    }
+                } catch (ExecutionException | TimeoutException failure) {
+                    LOG.debug(
+                            "{} gives no bodies of raft group {}",
+                            peers.displayName(node),
+                            group,
+                            failure);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    throw cause;
+                }
+            }
+            throw cause;
+        }
+
+        private ByteBuffer request(int node, long address)
+                throws ExecutionException, TimeoutException, InterruptedException {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return link.request(node, SnapshotServer.repairRequest(group, address, to, BLOCK_BYTES))
+                            .toCompletableFuture()
+                            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                } catch (ExecutionException e) {
+                    if (attempt == MAX_ATTEMPTS) {
+                        throw e;
+                    }
+                    TimeUnit.MILLISECONDS.sleep(RETRY_MS);
+                }
+            }
+        }
+    }
+}

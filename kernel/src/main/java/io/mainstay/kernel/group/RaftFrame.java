@@ -1,0 +1,249 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.common.NumberedEnum;
+
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/// One message between two nodes' members of a group.
+///
+/// ```
+///  0       4      5     7         9               13            21
+///  +-------+------+-----+---------+---------------+-------------+------+
+///  | group | kind | api | version | correlation id| incarnation | body |
+///  +-------+------+-----+---------+---------------+-------------+------+
+/// ```
+/// `incarnation` is the asker's, drawn at its start and sent back in the answer: an answer to an earlier life is not taken for one to this
+/// life, whose correlation ids begin again.
+///
+/// @param kind one of the constants below
+/// @param api what the engine asks or answers; 0 or 1 (no, yes) in a [#READ_ANSWER]
+record RaftFrame(
+        int group,
+        byte kind,
+        short api,
+        short version,
+        int correlationId,
+        long incarnation,
+        ByteBuffer body) {
+
+    /// The engine asks.
+    static final byte REQUEST = 1;
+
+    /// The engine answers.
+    static final byte RESPONSE = 2;
+
+    /// A leader asks a voter whether it still leads; the body is its term.
+    static final byte LEADER_CHECK_REQUEST = 3;
+
+    static final byte LEADER_CHECK_RESPONSE = 4;
+
+    /// A proposal for the leader, see [Submissions]; its term stands where correlation ids do.
+    static final byte PROPOSAL = 5;
+
+    /// The leader of that term did not take it.
+    static final byte PROPOSAL_REJECTED = 6;
+
+    /// A member asks its leader what has to be applied before a read, see [ReadsElsewhere].
+    static final byte READ_INDEX_REQUEST = 7;
+
+    static final byte READ_INDEX_RESPONSE = 8;
+
+    /// A [PayloadChunk], and behind it the body of a [#PROPOSAL] with the head of the large command.
+    static final byte LARGE_PROPOSAL = 9;
+
+    /// The leader's response: number of the proposal (8), bytes of its payload that it has (4).
+    static final byte PAYLOAD_RECEIVED = 10;
+
+    private static final int HEADER_BYTES = 21;
+
+    /// @throws java.nio.BufferUnderflowException if the frame is shorter than a header
+    static RaftFrame decode(ByteBuffer frame) {
+        return new RaftFrame(
+                frame.getInt(),
+                frame.get(),
+                frame.getShort(),
+                frame.getShort(),
+                frame.getInt(),
+                frame.getLong(),
+                frame.slice());
+    }
+
+    static ByteBuffer encode(
+            int group,
+            byte kind,
+            short version,
+            int correlationId,
+            long incarnation,
+            ApiMessage message) {
+        ObjectSerializationCache cache = new ObjectSerializationCache();
+        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + message.size(cache, version));
+        writeHeader(frame, group, kind, message.apiKey(), version, correlationId, incarnation);
+        message.write(new ByteBufferAccessor(frame), cache, version);
+        return frame.flip();
+    }
+
+    static ByteBuffer leaderCheckRequest(int group, int round, long incarnation, int term) {
+        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + Integer.BYTES);
+        writeHeader(frame, group, LEADER_CHECK_REQUEST, (short) 0, (short) 0, round, incarnation);
+        return frame.putInt(term).flip();
+    }
+
+    /// The answer to this question.
+    ByteBuffer leaderCheckResponse(boolean confirmed) {
+        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES);
+        writeHeader(
+                frame,
+                group,
+                LEADER_CHECK_RESPONSE,
+                (short) (confirmed ? 1 : 0),
+                (short) 0,
+                correlationId,
+                incarnation);
+        return frame.flip();
+    }
+
+    /// @param lowest the lowest number of which the sender has not heard yet
+    /// @param incarnation of the sender
+    static ByteBuffer proposal(
+            int group,
+            long incarnation,
+            int term,
+            long number,
+            long lowestPending,
+            boolean freeing,
+            Proposal proposal) {
+        ByteBuffer commands = proposal.commands();
+        ByteBuffer frame =
+                ByteBuffer.allocate(HEADER_BYTES + ForwardedProposal.HEADER_BYTES + commands.remaining());
+        writeHeader(frame, group, PROPOSAL, (short) 0, (short) 0, term, incarnation);
+        return frame.putLong(number)
+                .putLong(lowestPending)
+                .put((byte) (freeing ? 1 : 0))
+                .put((byte) proposal.level())
+                .putInt(proposal.count())
+                .put(commands)
+                .flip();
+    }
+
+    /// Makes a [#LARGE_PROPOSAL] of the frame that [#proposal] made for its head.
+    static ByteBuffer largeProposal(ByteBuffer proposal, PayloadChunk chunk) {
+        RaftFrame head = decode(proposal);
+        int bytes = PayloadChunk.HEADER_BYTES + chunk.bytes.remaining() + head.body.remaining();
+        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + bytes);
+        head.writeHeader(frame, LARGE_PROPOSAL);
+        return frame.put((byte) (chunk.isStored ? 1 : 0))
+                .putInt(chunk.payloadBytes)
+                .putInt(chunk.position)
+                .putInt(chunk.bytes.remaining())
+                .put(chunk.bytes)
+                .put(head.body)
+                .flip();
+    }
+
+    /// The response to this [#LARGE_PROPOSAL].
+    ByteBuffer payloadReceived(long number, int bytes) {
+        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + Long.BYTES + Integer.BYTES);
+        writeHeader(frame, PAYLOAD_RECEIVED);
+        return frame.putLong(number).putInt(bytes).flip();
+    }
+
+    private void writeHeader(ByteBuffer frame, byte otherKind) {
+        writeHeader(frame, group, otherKind, (short) 0, (short) 0, correlationId, incarnation);
+    }
+
+    /// A part of a large command's payload.
+    ///
+    /// ```
+    /// isBody (1) | payloadBytes (4) | position (4) | length (4) | bytes
+    /// ```
+    record PayloadChunk(boolean isStored, int payloadBytes, int position, ByteBuffer bytes) {
+
+        private static final int HEADER_BYTES = 1 + 3 * Integer.BYTES;
+
+        /// Moves the buffer's position behind the chunk.
+        static PayloadChunk read(ByteBuffer body) {
+            boolean isStored = body.get() != 0;
+            int payloadBytes = body.getInt();
+            int position = body.getInt();
+            int length = body.getInt();
+            if (payloadBytes <= 0
+                    || payloadBytes > LargeCommands.MAX_BYTES
+                    || position < 0
+                    || length > payloadBytes - position) {
+                throw new IllegalArgumentException(
+                        "%d bytes at %d of a payload of %d"
+                                .formatted(length, position, payloadBytes));
+            }
+            ByteBuffer bytes = body.slice(body.position(), length);
+            body.position(body.position() + length);
+            return new PayloadChunk(isStored, payloadBytes, position, bytes);
+        }
+    }
+
+    /// Says that this proposal was not taken.
+    ByteBuffer rejection(long number, ProposalOutcome.Rejected rejected) {
+        byte[] message = rejected.message().getBytes(StandardCharsets.UTF_8);
+        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + Long.BYTES + 1 + message.length);
+        writeHeader(frame, group, PROPOSAL_REJECTED, (short) 0, (short) 0, correlationId, incarnation);
+        return frame.putLong(number).put((byte) rejected.reason().number()).put(message).flip();
+    }
+
+    /// What [#refusal] says, behind the number.
+    static ProposalOutcome.Rejected readRejection(ByteBuffer body) {
+        ProposalOutcome.Reason reason = NumberedEnum.of(ProposalOutcome.Reason.class, body.get());
+        return new ProposalOutcome.Rejected(reason, StandardCharsets.UTF_8.decode(body).toString());
+    }
+
+    static ByteBuffer readIndexRequest(int group, int requestId, long incarnation) {
+        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES);
+        writeHeader(frame, group, READ_INDEX_REQUEST, (short) 0, (short) 0, requestId, incarnation);
+        return frame.flip();
+    }
+
+    /// @param index the first offset that need not be applied
+    static ByteBuffer readIndexResponse(int group, int requestId, long incarnation, long index) {
+        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + Long.BYTES);
+        writeHeader(frame, group, READ_INDEX_RESPONSE, (short) 0, (short) 0, requestId, incarnation);
+        return frame.putLong(index).flip();
+    }
+
+    /// The body of a [#PROPOSAL].
+    ///
+    /// @param commands as they stand in an entry behind its header
+    record ForwardedProposal(
+            long number, long lowestPending, boolean freeing, int level, int count, ByteBuffer commands) {
+
+        private static final int HEADER_BYTES = 2 * Long.BYTES + 2 + Integer.BYTES;
+
+        static ForwardedProposal read(ByteBuffer body) {
+            return new ForwardedProposal(
+                    body.getLong(),
+                    body.getLong(),
+                    body.get() != 0,
+                    body.get() & 0xff,
+                    body.getInt(),
+                    body.slice());
+        }
+    }
+
+    private static void writeHeader(
+            ByteBuffer frame,
+            int group,
+            byte kind,
+            short api,
+            short version,
+            int correlationId,
+            long incarnation) {
+        frame.putInt(group)
+                .put(kind)
+                .putShort(api)
+                .putShort(version)
+                .putInt(correlationId)
+                .putLong(incarnation);
+    }
+}

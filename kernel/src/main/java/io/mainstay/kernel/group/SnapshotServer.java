@@ -1,0 +1,214 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.platform.Disk;
+import io.mainstay.platform.Threads;
+
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+
+/// Gives other nodes what the snapshots of this one's groups need beside the state of the machines, see [Intake]. One piece a question, which costs the apply
+/// thread a look at a few thousand entries at most; the disk is read elsewhere.
+final class SnapshotServer implements BulkLink.Handler {
+
+    /// What is asked. Numbers go over the wire.
+    ///
+    /// ```
+    /// question: what (1) | group (4) | offset (8), epoch (4) of the snapshot | more
+    /// LENGTH    → length of the sequence of all entries in the snapshot (8)
+    /// BODIES    from (8), to (8): addresses | look no further than so many bytes (8) | most bytes of the answer (4)
+    ///           → the address up to which the answer goes (8) | payload of a [BodyBlock], or nothing if nothing is needed
+    /// FILES     → for each file: its name and its bytes; they are kept for some seconds
+    /// FILE      name, from (8) → bytes from there on
+    /// COPIES    as BODIES, for a member whose own are damaged: only what is sound here. The snapshot means nothing
+    /// ```
+    /// An empty answer: the snapshot is not there any more, or not the latest.
+    static final byte LENGTH = 1;
+
+    static final byte PAYLOADS = 2;
+    static final byte FILES = 3;
+    static final byte FILE = 4;
+    static final byte REPAIR = 5;
+
+    private static final int CHUNK_BYTES = 512 << 10;
+
+    static final int HEADER_BYTES = 1 + 4 + 8 + 4;
+
+    private final IntFunction<@Nullable GroupRunner> groups;
+    private final Threads threads;
+
+    /// @param groups by id; null where this node has no member
+    SnapshotServer(IntFunction<@Nullable GroupRunner> groups, Threads threads) {
+        this.groups = groups;
+        this.threads = threads;
+    }
+
+    static ByteBuffer requestHeader(byte type, int group, OffsetAndEpoch snapshot, int extraBytes) {
+        return ByteBuffer.allocate(HEADER_BYTES + extraBytes)
+                .put(type)
+                .putInt(group)
+                .putLong(snapshot.offset())
+                .putInt(snapshot.epoch());
+    }
+
+    /// Encodes a request for [#BODIES]. The caller flips the buffer, as after [#question].
+    static ByteBuffer payloadsRequest(
+            int group, OffsetAndEpoch snapshot, long from, long to, long span, int maxBytes) {
+        return requestHeader(PAYLOADS, group, snapshot, 3 * Long.BYTES + Integer.BYTES)
+                .putLong(from)
+                .putLong(to)
+                .putLong(span)
+                .putInt(maxBytes);
+    }
+
+    /// Encodes a request for a [#FILE]. The caller flips the buffer, as after [#question].
+    static ByteBuffer fileRequest(int group, OffsetAndEpoch snapshot, String name, long from) {
+        ByteBuffer fields = new FieldWriter(100).text(name).number(from).finish();
+        return requestHeader(FILE, group, snapshot, fields.remaining()).put(fields);
+    }
+
+    /// Asks for [#COPIES].
+    static ByteBuffer repairRequest(int group, long from, long to, int max) {
+        return requestHeader(REPAIR, group, new OffsetAndEpoch(0, 0), 3 * Long.BYTES + Integer.BYTES)
+                .putLong(from)
+                .putLong(to)
+                .putLong(to - from)
+                .putInt(max)
+                .flip();
+    }
+
+    @Override
+    public CompletionStage<ByteBuffer> onRequest(int node, ByteBuffer request) {
+        byte type = request.get();
+        GroupRunner runner = groups.apply(request.getInt());
+        if (runner == null) {
+            return failure("the raft group has no member here");
+        }
+        OffsetAndEpoch snapshot = new OffsetAndEpoch(request.getLong(), request.getInt());
+        return switch (type) {
+            case LENGTH -> readAsync(() -> length(runner.applier(), snapshot));
+            case PAYLOADS, REPAIR ->
+                    payloads(
+                            runner,
+                            type == REPAIR,
+                            request.getLong(),
+                            request.getLong(),
+                            request.getLong(),
+                            request.getInt());
+            case FILES -> files(runner, snapshot);
+            case FILE -> {
+                FieldReader in = new FieldReader(request);
+                String name = in.text();
+                long from = in.number();
+                runner.applier().pinFiles();
+                yield readAsync(() -> readChunk(runner.applier(), name, from));
+            }
+            default -> failure("a later release may know what is asked");
+        };
+    }
+
+    private static CompletionStage<ByteBuffer> failure(String reason) {
+        return CompletableFuture.failedFuture(new IOException(reason));
+    }
+
+    private interface ReadTask {
+        ByteBuffer run() throws IOException;
+    }
+
+    private CompletableFuture<ByteBuffer> readAsync(ReadTask task) {
+        CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
+        threads.start(
+                "mainstay-supply",
+                () -> {
+                    try {
+                        response.complete(task.run());
+                    } catch (IOException | RuntimeException | Error e) {
+                        response.completeExceptionally(e);
+                    }
+                });
+        return response;
+    }
+
+    private static ByteBuffer length(GroupApplier applier, OffsetAndEpoch snapshot)
+            throws IOException {
+        return lengthResponse(applier.entryBytesOf(snapshot));
+    }
+
+    /// @param length negative if the snapshot is gone
+    static ByteBuffer lengthResponse(long length) {
+        return length < 0
+                ? ByteBuffer.allocate(0)
+                : ByteBuffer.allocate(Long.BYTES).putLong(length).flip();
+    }
+
+    /// The list is made on the apply thread, where no block is written meanwhile.
+    private static CompletionStage<ByteBuffer> files(GroupRunner runner, OffsetAndEpoch snapshot) {
+        CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
+        runner.group()
+                .whenApplied(
+                        -1,
+                        () -> {
+                            try {
+                                Map<String, Long> files = runner.applier().pinFiles(snapshot);
+                                response.complete(
+                                        files == null ? ByteBuffer.allocate(0) : encodeList(files));
+                            } catch (IOException | RuntimeException e) {
+                                response.completeExceptionally(e);
+                            }
+                        },
+                        reason -> response.completeExceptionally(new IOException(reason)));
+        return response;
+    }
+
+    static ByteBuffer encodeList(Map<String, Long> files) {
+        FieldWriter out = new FieldWriter(1_000).number(files.size());
+        files.forEach((name, bytes) -> out.text(name).number(bytes));
+        return out.finish();
+    }
+
+    /// Decodes the response to [#FILES]: the size of each file, by name.
+    static Map<String, Long> decodeList(ByteBuffer response) {
+        Map<String, Long> files = new TreeMap<>();
+        FieldReader in = new FieldReader(response);
+        for (int left = in.count(2); left > 0; left--) {
+            files.put(in.text(), in.number());
+        }
+        return files;
+    }
+
+    private static ByteBuffer readChunk(GroupApplier applier, String name, long from) throws IOException {
+        ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+        try (Disk.File file = applier.openFile(name)) {
+            file.read(chunk, from);
+        }
+        return chunk.flip();
+    }
+
+    private CompletionStage<ByteBuffer> payloads(
+            GroupRunner runner, boolean localOnly, long from, long to, long span, int max) {
+        CompletableFuture<PayloadTransferRange> selection = new CompletableFuture<>();
+        runner.group()
+                .whenApplied(
+                        -1,
+                        () -> {
+                            PayloadTransferRange range = runner.applier().selectForTransfer(from, to, span);
+                            if (range == null) {
+                                selection.completeExceptionally(
+                                        new IOException("what was applied last is not synced yet"));
+                            } else {
+                                selection.complete(range);
+                            }
+                        },
+                        reason -> selection.completeExceptionally(new IOException(reason)));
+        return selection.thenCompose(range -> readAsync(() -> range.read(max, localOnly)));
+    }
+}

@@ -1,0 +1,508 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.kernel.group.StateMachine.SnapshotSink;
+import io.mainstay.platform.Disk;
+
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MutableRecordBatch;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.UnalignedMemoryRecords;
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.apache.kafka.snapshot.RawSnapshotReader;
+import org.apache.kafka.snapshot.RawSnapshotWriter;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+
+/// The snapshots of one group: for each id a manifest, which is the engine's snapshot and says who votes, and beside it the state of the
+/// machines. Both are durable before they bear their names; the state is written first, so a manifest never stands without its state.
+///
+/// An id's offset is the first one that the snapshot does not contain.
+final class SnapshotStore {
+
+    /// The state before the first entry.
+    static final OffsetAndEpoch INITIAL = new OffsetAndEpoch(0, 0);
+
+    private static final String MANIFEST = ".manifest";
+    private static final String STATE = ".state";
+    private static final Pattern MANIFEST_NAME = Pattern.compile("(\\d{20})-(\\d{10})\\.manifest");
+    private static final String TEMPORARY = ".tmp";
+
+    /// Says that the files which a snapshot of another member names are here, under names that end with [#ARRIVED].
+    private static final String FILES = ".files";
+
+    private static final String INCOMING = ".arrived";
+    private static final int STATE_HEADER_BYTES = 2 * Long.BYTES;
+
+    /// A large state is synced on the way: a sync of all of it would hold up the journal's on the same disk.
+    private static final long SYNC_BYTES = 1 << 20;
+
+    private final Disk disk;
+    private final String directory;
+    private final boolean bootstrappedHere;
+    private final ConcurrentSkipListSet<OffsetAndEpoch> ids = new ConcurrentSkipListSet<>();
+
+    /// @param founded whether the group began on this node: then there is always a snapshot
+    SnapshotStore(Disk disk, int group, boolean bootstrappedHere) throws IOException {
+        this.bootstrappedHere = bootstrappedHere;
+        this.disk = disk;
+        this.directory = directory(group);
+        for (String name : disk.list(directory)) {
+            if (name.endsWith(TEMPORARY)) {
+                disk.delete(directory + "/" + name);
+            }
+            Matcher manifest = MANIFEST_NAME.matcher(name);
+            if (manifest.matches()) {
+                ids.add(
+                        new OffsetAndEpoch(
+                                Long.parseLong(manifest.group(1)),
+                                Integer.parseInt(manifest.group(2))));
+            }
+        }
+        deleteStatesWithoutManifest();
+    }
+
+    private static String directory(int group) {
+        return "snapshots/" + group;
+    }
+
+    /// Removes whatever there is of a group that has no member here.
+    static void deleteAll(Disk disk, int group) throws IOException {
+        for (String name : disk.list(directory(group))) {
+            disk.delete(directory(group) + "/" + name);
+        }
+    }
+
+    /// A crash between the files of a snapshot leaves some that nothing refers to.
+    private void deleteStatesWithoutManifest() throws IOException {
+        for (String name : disk.list(directory)) {
+            String manifest = name.replace(STATE, MANIFEST).replace(FILES, MANIFEST);
+            if (!manifest.equals(name) && !disk.exists(directory + "/" + manifest)) {
+                disk.delete(directory + "/" + name);
+            }
+        }
+    }
+
+    private String name(OffsetAndEpoch id, String suffix) {
+        return directory + "/" + String.format("%020d-%010d", id.offset(), id.epoch()) + suffix;
+    }
+
+    boolean has(OffsetAndEpoch id) {
+        return ids.contains(id);
+    }
+
+    Optional<OffsetAndEpoch> latest() {
+        return ids.isEmpty() ? Optional.empty() : Optional.of(ids.last());
+    }
+
+    /// The first snapshot that does not end before `offset`.
+    Optional<OffsetAndEpoch> earliestFrom(long offset) {
+        return ids.stream().filter(id -> id.offset() >= offset).findFirst();
+    }
+
+    /// What a group's machines hold at a snapshot.
+    ///
+    /// @param timeMs leader time of the last entry in it; the next leader's time starts there
+    /// @param entryBytes bytes of all entries before it, since the first: where addresses go on, see [Bodies]
+    /// @param machines their sections, see [Machines]
+    record State(long timeMs, long entryBytes, ByteBuffer machines) {}
+
+    /// Writes the state as time (8 bytes), bytes of entries (8 bytes), sections, CRC32C of all of it (4 bytes); durable on return.
+    ///
+    /// @param machines writes the sections, piece by piece
+    /// @return bytes of the sections
+    long writeState(
+            OffsetAndEpoch id, long timeMs, long entryBytes, Consumer<SnapshotSink> machines)
+            throws IOException {
+        // Noted in arrays, for lambdas.
+        long[] end = new long[1];
+        long[] synced = new long[1];
+        write(
+                name(id, STATE),
+                file -> {
+                    CRC32C crc = new CRC32C();
+                    SnapshotSink sink =
+                            bytes -> {
+                                crc.update(bytes.duplicate());
+                                end[0] = append(file, bytes.duplicate(), end[0]);
+                                if (end[0] - synced[0] >= SYNC_BYTES) {
+                                    sync(file);
+                                    synced[0] = end[0];
+                                }
+                            };
+                    sink.write(
+                            ByteBuffer.allocate(STATE_HEADER_BYTES)
+                                    .putLong(timeMs)
+                                    .putLong(entryBytes)
+                                    .flip());
+                    machines.accept(sink);
+                    append(
+                            file,
+                            ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).flip(),
+                            end[0]);
+                });
+        return end[0] - STATE_HEADER_BYTES;
+    }
+
+    private static void sync(Disk.File file) {
+        try {
+            file.sync();
+        } catch (IOException e) {
+            throw new StateWriteException(e);
+        }
+    }
+
+    private static long append(Disk.File file, ByteBuffer bytes, long position) {
+        int length = bytes.remaining();
+        try {
+            file.write(bytes, position);
+        } catch (IOException e) {
+            throw new StateWriteException(e);
+        }
+        return position + length;
+    }
+
+    /// A piece of a state could not be written: on its way through machines, whose own failures are others.
+    private static final class StateWriteException extends UncheckedIOException {
+        private static final long serialVersionUID = 1;
+
+        StateWriteException(IOException cause) {
+            super(cause);
+        }
+    }
+
+    /// The latest snapshot, whose log begins at `logStart`.
+    ///
+    /// @throws IOException if it is missing, or its manifest is damaged
+    OffsetAndEpoch latestFor(long logStart) throws IOException {
+        if (ids.isEmpty() && logStart == 0 && !bootstrappedHere) {
+            // Nothing of the group has arrived yet.
+            return INITIAL;
+        }
+        if (ids.isEmpty() || ids.last().offset() < logStart) {
+            throw new IOException(
+                    "snapshot: "
+                            + disk.describe(directory)
+                            + " has none from offset "
+                            + logStart
+                            + " on, where the log of the raft group begins: what lies before is missing; restore the directory from a"
+                            + " backup");
+        }
+        OffsetAndEpoch id = ids.last();
+        if (!isManifestIntact(id)) {
+            throw new IOException(
+                    "snapshot: "
+                            + disk.describe(name(id, MANIFEST))
+                            + " is damaged: it says who votes and cannot be replaced; restore it from a backup");
+        }
+        return id;
+    }
+
+    /// The engine's checksum leaves out a batch's offset and epoch, which are known here.
+    private boolean isManifestIntact(OffsetAndEpoch id) throws IOException {
+        ByteBuffer bytes = read(name(id, MANIFEST));
+        int left = bytes.remaining();
+        long offset = 0;
+        try {
+            for (MutableRecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
+                if (batch.magic() != RecordBatch.CURRENT_MAGIC_VALUE
+                        || batch.baseOffset() != offset
+                        || batch.partitionLeaderEpoch() != id.epoch()) {
+                    return false;
+                }
+                batch.ensureValid();
+                offset = batch.lastOffset() + 1;
+                left -= batch.sizeInBytes();
+            }
+        } catch (CorruptRecordException e) {
+            return false;
+        }
+        return offset > 0 && left == 0;
+    }
+
+    /// The state of a snapshot; empty for the one that a node begins with.
+    ///
+    /// @throws IOException if the file is missing or damaged: its group cannot be served
+    State readState(OffsetAndEpoch id) throws IOException {
+        String name = name(id, STATE);
+        if (id.offset() == 0) {
+            return new State(0, 0, ByteBuffer.allocate(0));
+        }
+        ByteBuffer framed = disk.exists(name) ? read(name) : ByteBuffer.allocate(0);
+        int end = framed.limit() - Integer.BYTES;
+        if (end >= STATE_HEADER_BYTES) {
+            CRC32C crc = new CRC32C();
+            crc.update(framed.slice(0, end));
+            if ((int) crc.getValue() == framed.getInt(end)) {
+                return new State(
+                        framed.getLong(0),
+                        framed.getLong(Long.BYTES),
+                        framed.slice(STATE_HEADER_BYTES, end - STATE_HEADER_BYTES));
+            }
+        }
+        throw new IOException(
+                "snapshot: "
+                        + disk.describe(name)
+                        + " is missing or damaged in bytes 0 to "
+                        + framed.limit()
+                        + ": the state that it holds cannot be served; restore it from a backup");
+    }
+
+    /// See [State#entryBytes].
+    long entryBytes(OffsetAndEpoch id) throws IOException {
+        if (id.offset() == 0) {
+            return 0;
+        }
+        ByteBuffer header = ByteBuffer.allocate(STATE_HEADER_BYTES);
+        try (Disk.File file = disk.open(name(id, STATE), false)) {
+            file.read(header, 0);
+        }
+        return header.getLong(Long.BYTES);
+    }
+
+    // --- files that a snapshot of another member names -------------------------------------------
+
+    /// Opens what takes a copy of such a file.
+    Disk.File openIncomingFile(String name) throws IOException {
+        return disk.open(name + INCOMING, true);
+    }
+
+    /// All of them are here, and nothing else: durable on return.
+    void onFilesReceived(OffsetAndEpoch id, Set<String> names) throws IOException {
+        Set<String> filesDirectories = new TreeSet<>();
+        names.forEach(name -> filesDirectories.add(name.substring(0, name.lastIndexOf('/'))));
+        for (String filesDirectory : filesDirectories) {
+            for (String name : disk.list(filesDirectory)) {
+                if (name.endsWith(INCOMING)) {
+                    String file = filesDirectory + "/" + name;
+                    if (names.contains(file.substring(0, file.length() - INCOMING.length()))) {
+                        try (Disk.File copy = disk.open(file, false)) {
+                            copy.sync();
+                        }
+                    } else {
+                        disk.delete(file);
+                    }
+                }
+            }
+            if (!disk.list(filesDirectory).isEmpty()) {
+                disk.syncDirectory(filesDirectory);
+            }
+        }
+        write(name(id, FILES), file -> {});
+    }
+
+    /// Bytes of the files in these folders, by name.
+    Map<String, Long> fileSizes(List<String> filesDirectories) throws IOException {
+        Map<String, Long> sizes = new TreeMap<>();
+        for (String filesDirectory : filesDirectories) {
+            for (String name : disk.list(filesDirectory)) {
+                if (!name.endsWith(INCOMING)) {
+                    String file = filesDirectory + "/" + name;
+                    sizes.put(file, size(file));
+                }
+            }
+        }
+        return sizes;
+    }
+
+    /// Opens one of them for somebody who names it.
+    Disk.File openFile(String name, List<String> filesDirectories) throws IOException {
+        int end = name.lastIndexOf('/');
+        if (end < 0 || !filesDirectories.contains(name.substring(0, end))) {
+            throw new IOException("the raft group has no file " + name);
+        }
+        return disk.open(name, false);
+    }
+
+    /// Before the state of a snapshot is read: files that came for it get their names, others go.
+    void installFiles(OffsetAndEpoch id, List<String> filesDirectories) throws IOException {
+        boolean received = disk.exists(name(id, FILES));
+        for (String filesDirectory : filesDirectories) {
+            boolean changed = false;
+            for (String name : disk.list(filesDirectory)) {
+                if (name.endsWith(INCOMING)) {
+                    String file = filesDirectory + "/" + name;
+                    if (received) {
+                        disk.rename(file, file.substring(0, file.length() - INCOMING.length()));
+                    } else {
+                        disk.delete(file);
+                    }
+                    changed = true;
+                }
+            }
+            if (changed) {
+                disk.syncDirectory(filesDirectory);
+            }
+        }
+        if (received) {
+            disk.delete(name(id, FILES));
+            disk.syncDirectory(directory);
+        }
+    }
+
+    /// The snapshot before this one, or this one if it is the oldest.
+    OffsetAndEpoch previous(OffsetAndEpoch id) {
+        OffsetAndEpoch earlier = ids.lower(id);
+        return earlier == null ? id : earlier;
+    }
+
+    /// Removes what is older than this one.
+    void deleteBefore(OffsetAndEpoch id) throws IOException {
+        for (OffsetAndEpoch older : ids.headSet(id)) {
+            ids.remove(older);
+            disk.delete(name(older, MANIFEST));
+            disk.delete(name(older, STATE));
+            disk.delete(name(older, FILES));
+        }
+    }
+
+    /// Fills a file that has no name yet.
+    private interface Content {
+        void write(Disk.File file) throws IOException;
+    }
+
+    private void write(String name, Content content) throws IOException {
+        String temporary = name + TEMPORARY;
+        try (Disk.File file = disk.open(temporary, true)) {
+            file.truncate(0);
+            content.write(file);
+            file.sync();
+        } catch (IOException | StateWriteException | OutOfMemoryError e) {
+            // On a full disk what was begun is in the way of others.
+            disk.delete(temporary);
+            if (e instanceof StateWriteException writeFailure) {
+                throw writeFailure.getCause();
+            }
+            throw e;
+        }
+        disk.rename(temporary, name);
+        disk.syncDirectory(directory);
+    }
+
+    private ByteBuffer read(String name) throws IOException {
+        try (Disk.File file = disk.open(name, false)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+            file.read(bytes, 0);
+            return bytes.flip();
+        }
+    }
+
+    /// Of a snapshot that this member takes itself: its state is written already.
+    RawSnapshotWriter writer(OffsetAndEpoch id) {
+        return new ManifestWriter(id);
+    }
+
+    /// Of one that a leader sends.
+    RawSnapshotWriter receiver(OffsetAndEpoch id) {
+        String state = name(id, STATE);
+        return new SnapshotTransfer.Receiver(
+                id,
+                disk,
+                state + TEMPORARY,
+                (manifest, hasState) -> {
+                    if (hasState) {
+                        disk.rename(state + TEMPORARY, state);
+                    }
+                    finish(id, manifest);
+                });
+    }
+
+    private void finish(OffsetAndEpoch id, ByteBuffer manifest) throws IOException {
+        write(name(id, MANIFEST), file -> file.write(manifest, 0));
+        ids.add(id);
+    }
+
+    Optional<RawSnapshotReader> reader(OffsetAndEpoch id) {
+        if (!ids.contains(id)) {
+            return Optional.empty();
+        }
+        try {
+            String state = name(id, STATE);
+            return Optional.of(
+                    new SnapshotTransfer.Reader(
+                            id, read(name(id, MANIFEST)), disk, state, size(state)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private long size(String name) throws IOException {
+        if (!disk.exists(name)) {
+            return 0;
+        }
+        try (Disk.File file = disk.open(name, false)) {
+            return file.size();
+        }
+    }
+
+    /// A manifest is small: it is gathered in memory and written when it is frozen.
+    private final class ManifestWriter implements RawSnapshotWriter {
+        private final OffsetAndEpoch id;
+        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        private boolean frozen;
+
+        ManifestWriter(OffsetAndEpoch id) {
+            this.id = id;
+        }
+
+        @Override
+        public OffsetAndEpoch snapshotId() {
+            return id;
+        }
+
+        @Override
+        public long sizeInBytes() {
+            return bytes.size();
+        }
+
+        @Override
+        public void append(MemoryRecords records) {
+            append(records.buffer());
+        }
+
+        @Override
+        public void append(UnalignedMemoryRecords records) {
+            append(records.buffer());
+        }
+
+        private void append(ByteBuffer source) {
+            byte[] copy = new byte[source.remaining()];
+            source.duplicate().get(copy);
+            bytes.writeBytes(copy);
+        }
+
+        @Override
+        public boolean isFrozen() {
+            return frozen;
+        }
+
+        @Override
+        public void freeze() {
+            try {
+                finish(id, ByteBuffer.wrap(bytes.toByteArray()));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            frozen = true;
+        }
+
+        @Override
+        public void close() {
+            bytes.reset();
+        }
+    }
+}

@@ -1,0 +1,321 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.common.Check;
+import io.mainstay.kernel.group.StateMachine.FrozenState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+
+/// The state machines of one group, by number. Apply thread only.
+///
+/// Snapshot: for each machine in order of number: machine (1), version (1), length (4), section.
+final class StateMachineSet {
+
+    private final TreeMap<Integer, StateMachine<?, ?>> byNumber = new TreeMap<>();
+
+    /// What they hold before the first entry: where a rebuild begins that finds no snapshot.
+    private final ByteBuffer initialState;
+
+    /// Whether what is for other machines is passed over.
+    private final boolean ignoreOthers;
+
+    /// See [RaftGroups#writeUpTo].
+    private IntSupplier level = () -> FormatLevel.NEWEST;
+
+    StateMachineSet(List<StateMachine<?, ?>> machines) {
+        this(machines, false);
+    }
+
+    private StateMachineSet(List<StateMachine<?, ?>> machines, boolean ignoreOthers) {
+        this.ignoreOthers = ignoreOthers;
+        for (StateMachine<?, ?> machine : machines) {
+            var before = byNumber.put(machine.id().number(), machine);
+            Check.that(before == null, "two machines %s in one group", machine.id());
+        }
+        initialState = serialize(this::snapshot);
+    }
+
+    /// Some machines of a group, which are to hold what it holds, beside it.
+    static StateMachineSet subset(List<StateMachine<?, ?>> machines) {
+        return new StateMachineSet(machines, true);
+    }
+
+    /// Applies all commands of an entry; their replies go to `replies`, their effects to `effects`. Returns whether one of them holds a
+    /// body.
+    ///
+    /// @param address of the entry's first byte
+    boolean apply(
+            long offset,
+            long address,
+            ByteBuffer entry,
+            List<Object> replies,
+            List<Runnable> effects) {
+        int start = entry.position();
+        boolean retainsPayload = false;
+        long timeMs = LogEntryCodec.timeMs(entry);
+        int count = LogEntryCodec.seekFirstCommand(entry);
+        if (count > 1) {
+            requireSupported(entry, count);
+        }
+        for (int i = 0; i < count; i++) {
+            int length = entry.getInt();
+            int number = entry.get();
+            int version = entry.get() & 0xff;
+            ByteBuffer command = entry.slice(entry.position(), length);
+            entry.position(entry.position() + length);
+            StateMachine<?, ?> machine = byNumber.get(number);
+            if (machine == null) {
+                Check.that(ignoreOthers, "a command of offset %d for machine %d", offset, number);
+                continue;
+            }
+            long commandAddress = address + entry.position() - length - start;
+            retainsPayload |=
+                    apply(
+                            machine,
+                            offset,
+                            timeMs,
+                            version,
+                            command,
+                            commandAddress,
+                            replies,
+                            effects);
+        }
+        return retainsPayload;
+    }
+
+    /// The machine that a command at that offset names.
+    StateMachine<?, ?> machine(int number, long offset) {
+        return Check.present(
+                byNumber.get(number), "a command of offset %d for machine %d", offset, number);
+    }
+
+    /// See [StateMachine#isQuick], of all commands of an entry.
+    boolean isCheapToApply(ByteBuffer entry) {
+        if (LogEntryCodec.isLarge(entry)) {
+            return false;
+        }
+        for (int left = LogEntryCodec.seekFirstCommand(entry); left > 0; left--) {
+            int length = entry.getInt();
+            StateMachine<?, ?> machine = byNumber.get((int) entry.get());
+            int at = entry.position() + 1;
+            if (machine == null || !machine.isCheapToApply(entry.slice(at, length))) {
+                return false;
+            }
+            entry.position(at + length);
+        }
+        return true;
+    }
+
+    /// An entry is applied as a whole or not at all: a later command must not be the first to say that it cannot be read.
+    private static void requireSupported(ByteBuffer entry, int count) {
+        int at = entry.position();
+        for (int i = 0; i < count; i++) {
+            FormatLevel.requireSupported(entry.get(at + Integer.BYTES + 1) & 0xff);
+            at += Proposal.COMMAND_HEADER_BYTES + entry.getInt(at);
+        }
+    }
+
+    private static <C, R> boolean apply(
+            StateMachine<C, R> machine,
+            long offset,
+            long timeMs,
+            int version,
+            ByteBuffer bytes,
+            long address,
+            List<Object> replies,
+            List<Runnable> effects) {
+        C command = machine.decode(version, bytes, address);
+        StateMachine.Applied<R> applied = machine.apply(offset, timeMs, command);
+        replies.add(applied.reply());
+        effects.addAll(applied.effects());
+        return machine.retainsPayload(command);
+    }
+
+    /// The lowest address of a body that any machine still needs.
+    long payloadsNeededFrom() {
+        long lowest = Long.MAX_VALUE;
+        for (StateMachine<?, ?> machine : byNumber.values()) {
+            lowest = Math.min(lowest, machine.payloadsNeededFrom());
+        }
+        return lowest;
+    }
+
+    /// See [StateMachine#bodiesWantedFrom], of any machine.
+    long payloadsCachedFrom(long end) {
+        long lowest = Long.MAX_VALUE;
+        for (StateMachine<?, ?> machine : byNumber.values()) {
+            lowest = Math.min(lowest, machine.payloadsCachedFrom(end));
+        }
+        return lowest;
+    }
+
+    /// See [StateMachine#bodies(long, long, BodySink)], of all machines; the next one likewise.
+    void forEachPayload(long from, long to, StateMachine.PayloadSink sink) {
+        byNumber.values().forEach(machine -> machine.forEachPayload(from, to, sink));
+    }
+
+    long livePayloadBytes() {
+        long bytes = 0;
+        for (StateMachine<?, ?> machine : byNumber.values()) {
+            bytes += machine.livePayloadBytes();
+        }
+        return bytes;
+    }
+
+    /// See [StateMachine#folder()], of all machines that have one.
+    List<String> filesDirectories() {
+        List<String> directories = new ArrayList<>();
+        for (StateMachine<?, ?> machine : byNumber.values()) {
+            String directory = machine.filesDirectory();
+            if (directory != null) {
+                directories.add(directory);
+            }
+        }
+        return directories;
+    }
+
+    void publish(long appliedOffset) {
+        byNumber.values().forEach(machine -> machine.publish(appliedOffset));
+    }
+
+    /// Writes the snapshot in pieces: a large state is never gathered in the heap. Each machine is asked twice, since its length stands in front.
+    void snapshot(StateMachine.SnapshotSink sink) {
+        enabledMachines()
+                .forEach(
+                        machine ->
+                                writeSection(
+                                        machine,
+                                        machine.writtenVersion(),
+                                        machine::snapshot,
+                                        sink));
+    }
+
+    /// Has no more written than nodes know that read up to that level.
+    void limitFormatLevel(IntSupplier supported) {
+        level = supported;
+    }
+
+    /// The machines that all nodes know; others have no state yet.
+    private List<StateMachine<?, ?>> enabledMachines() {
+        int supported = level.getAsInt();
+        return byNumber.values().stream().filter(machine -> machine.id().since() <= supported).toList();
+    }
+
+    private static void writeSection(
+            StateMachine<?, ?> machine, int version, FrozenState state, StateMachine.SnapshotSink sink) {
+        int number = machine.id().number();
+        // Noted in an array, for lambdas.
+        long[] length = {0};
+        state.snapshot(bytes -> length[0] += bytes.remaining());
+        sink.write(
+                ByteBuffer.allocate(2 + Integer.BYTES)
+                        .put((byte) number)
+                        .put((byte) version)
+                        .putInt(Math.toIntExact(length[0]))
+                        .flip());
+        state.snapshot(
+                bytes -> {
+                    length[0] -= bytes.remaining();
+                    sink.write(bytes);
+                });
+        Check.that(length[0] == 0, "machine %d wrote two different snapshots", number);
+    }
+
+    /// All states of this moment; `null` if no machine hands its own over. What the others write is gathered now.
+    @Nullable FrozenState frozenState() {
+        Map<StateMachine<?, ?>, @Nullable FrozenState> all = new LinkedHashMap<>();
+        List<StateMachine<?, ?>> enabled = enabledMachines();
+        List<Integer> versions = enabled.stream().map(StateMachine::writtenVersion).toList();
+        enabled.forEach(machine -> all.put(machine, machine.frozenState()));
+        if (all.values().stream().allMatch(Objects::isNull)) {
+            return null;
+        }
+        all.replaceAll(
+                (machine, state) -> {
+                    if (state != null) {
+                        return state;
+                    }
+                    ByteBuffer bytes = serialize(machine::snapshot);
+                    return sink -> sink.write(bytes.duplicate());
+                });
+        return sink -> {
+            for (int i = 0; i < enabled.size(); i++) {
+                StateMachine<?, ?> machine = enabled.get(i);
+                writeSection(machine, versions.get(i), Objects.requireNonNull(all.get(machine)), sink);
+            }
+        };
+    }
+
+    private static ByteBuffer serialize(FrozenState state) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        state.snapshot(
+                bytes -> {
+                    byte[] copy = new byte[bytes.remaining()];
+                    bytes.duplicate().get(copy);
+                    all.writeBytes(copy);
+                });
+        return ByteBuffer.wrap(all.toByteArray());
+    }
+
+    void onSnapshotDurable() {
+        byNumber.values().forEach(StateMachine::onSnapshotDurable);
+    }
+
+    /// Replaces the state of each machine once; one that the snapshot does not know begins anew.
+    void restore(ByteBuffer snapshot) {
+        TreeMap<Integer, Section> sections = sections(initialState);
+        sections.putAll(sections(snapshot));
+        sections.forEach(
+                (number, section) -> {
+                    StateMachine<?, ?> machine = byNumber.get(number);
+                    Check.that(
+                            machine != null || ignoreOthers,
+                            "a snapshot has state of machine %d",
+                            number);
+                    if (machine != null) {
+                        requireSupported(number, section.version, machine.snapshotVersion());
+                        machine.restore(section.version, section.bytes);
+                    }
+                });
+    }
+
+    /// Versions of sections are their machine's own, and only rise.
+    private static void requireSupported(int machine, int version, int supported) {
+        if (version > supported) {
+            throw new NewerFormatException(
+                    "a snapshot has state of machine %d in version %d, this program reads up to %d"
+                            .formatted(machine, version, supported));
+        }
+    }
+
+    private static TreeMap<Integer, Section> sections(ByteBuffer snapshot) {
+        TreeMap<Integer, Section> sections = new TreeMap<>();
+        ByteBuffer rest = snapshot.duplicate();
+        while (rest.hasRemaining()) {
+            int number = rest.get();
+            int version = rest.get() & 0xff;
+            int length = rest.getInt();
+            sections.put(number, new Section(version, rest.slice(rest.position(), length)));
+            rest.position(rest.position() + length);
+        }
+        return sections;
+    }
+
+    private record Section(int version, ByteBuffer bytes) {}
+
+    /// One digest for each machine, in order of number.
+    List<Long> digests() {
+        List<Long> digests = new ArrayList<>();
+        byNumber.values().forEach(machine -> digests.add(machine.digest()));
+        return digests;
+    }
+}

@@ -1,0 +1,74 @@
+package io.mainstay.kernel.journal;
+
+import io.mainstay.kernel.journal.RecordFormat.Header;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.Predicate;
+
+/// Reads the records of some groups, or of all, in one segment below a position that is synced, while the journal goes on. One use.
+final class GroupRecordScan {
+
+    private final Segment segment;
+    private final int segmentBytes;
+    private final Predicate<Header> filter;
+    private final long to;
+    private boolean reachedSegmentEnd;
+
+    /// @param wanted of records that belong to groups
+    GroupRecordScan(Segment segment, int segmentBytes, Predicate<Header> filter, long to) {
+        this.segment = segment;
+        this.segmentBytes = segmentBytes;
+        this.filter = filter;
+        this.to = to;
+    }
+
+    private boolean matches(Header header) {
+        return SegmentedJournal.isGroupRecord(header.type()) && filter.test(header);
+    }
+
+    /// Returns the position of the first record that cannot be read although it was durable, or -1 if there is none.
+    long run(Journal.ReplayHandler replay) throws IOException {
+        long base = segment.sequence() * segmentBytes;
+        if (base + Segment.FILE_HEADER_BYTES >= to) {
+            return -1;
+        }
+        int scanEnd =
+                new SegmentScan(segment, segmentBytes)
+                        .scanRecords(
+                                Segment.FILE_HEADER_BYTES,
+                                new SegmentScan.Visitor() {
+                                    @Override
+                                    public boolean onRecord(
+                                            Header header, int endInSegment, ByteBuffer payload) {
+                                        if (matches(header)) {
+                                            replay.onRecord(
+                                                    header.type(),
+                                                    header.group(),
+                                                    header.baseOffset(),
+                                                    header.lastOffset(),
+                                                    header.epoch(),
+                                                    base + endInSegment,
+                                                    payload);
+                                        }
+                                        reachedSegmentEnd = header.type() == RecordType.SEGMENT_END;
+                                        return !reachedSegmentEnd && base + endInSegment < to;
+                                    }
+
+                                    /// Damage of another group's record is its own.
+                                    @Override
+                                    public boolean onCorruptRecord(
+                                            Header header, int endInSegment, ByteBuffer payload) {
+                                        return SegmentedJournal.isGroupRecord(header.type())
+                                                && base + endInSegment <= to
+                                                && (!matches(header)
+                                                        || SegmentedJournal.skipCorrupt(
+                                                                replay,
+                                                                header,
+                                                                base + endInSegment,
+                                                                payload));
+                                    }
+                                });
+        return reachedSegmentEnd || base + scanEnd >= to ? -1 : base + scanEnd;
+    }
+}

@@ -1,0 +1,350 @@
+package io.mainstay.kernel.peer;
+
+import io.mainstay.kernel.group.MessageVersions;
+import io.mainstay.platform.Threads;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+import javax.net.ssl.SSLException;
+
+/// The connection of one lane on which this node asks one other; opened again whenever it ends. [#send] on any thread, all else on the event loop.
+final class OutboundPeerConnection {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OutboundPeerConnection.class);
+
+    /// A new peer may need this long to start, to get its certificate or to learn of this node.
+    private static final Duration STARTUP_GRACE = Duration.ofMinutes(1);
+
+    private final PeerLane lane;
+    private final int node;
+    private final Supplier<String> name;
+    private final InetSocketAddress address;
+    private final IntFunction<PeerHello> hello;
+    private final EventLoop loop;
+    private final Supplier<@Nullable PeerTls> tlsSupplier;
+    private final Threads threads;
+    private final HostResolver resolver;
+    private final PeerLimits limits;
+    private final LaneHandler laneHandler;
+
+    /// Set once the other side has said who it is.
+    private volatile @Nullable Established established;
+
+    private volatile boolean closed;
+    private volatile boolean rejected;
+    private @Nullable Channel connecting;
+    private long backoffMs;
+    private boolean failureLogged;
+    private int attempts;
+
+    /// Whether a failure is expected: the peer has never been connected, and not for long.
+    private boolean starting = true;
+
+    /// @param reads what the node on the other side understands
+    private record Established(Channel channel, MessageVersions reads) {}
+
+    /// @param hello what this node says first to that node
+    /// @param address a name in it is resolved anew before each attempt
+    OutboundPeerConnection(
+            PeerLane lane,
+            int node,
+            Supplier<String> name,
+            InetSocketAddress address,
+            IntFunction<PeerHello> hello,
+            EventLoop loop,
+            Supplier<@Nullable PeerTls> tlsSupplier,
+            Threads threads,
+            HostResolver resolver,
+            PeerLimits limits,
+            LaneHandler laneHandler) {
+        this.lane = lane;
+        this.node = node;
+        this.name = name;
+        this.address = address;
+        this.hello = hello;
+        this.loop = loop;
+        this.tlsSupplier = tlsSupplier;
+        this.threads = threads;
+        this.resolver = resolver;
+        this.limits = limits;
+        this.laneHandler = laneHandler;
+        this.backoffMs = limits.initialBackoff().toMillis();
+    }
+
+    InetSocketAddress address() {
+        return address;
+    }
+
+    /// Null while the peer is away. Any thread.
+    @Nullable MessageVersions reads() {
+        Established current = established;
+        return current == null ? null : current.reads;
+    }
+
+    /// Whether the peer is there, and said at the last attempt that it does not talk to this node. Any thread.
+    boolean isRejected() {
+        return rejected;
+    }
+
+    /// False if the peer is away, or has read so little that the queue is full: the frame is dropped.
+    boolean send(ByteBuf frame) {
+        Established current = established;
+        if (current == null || !current.channel.isWritable()) {
+            frame.release();
+            return false;
+        }
+        current.channel.writeAndFlush(frame, current.channel.voidPromise());
+        return true;
+    }
+
+    /// Any thread.
+    void start() {
+        loop.execute(this::connect);
+        loop.schedule(this::endStartupGrace, STARTUP_GRACE.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void endStartupGrace() {
+        if (starting) {
+            starting = false;
+            failureLogged = false;
+        }
+    }
+
+    private void connect() {
+        if (closed) {
+            return;
+        }
+        if (!address.isUnresolved()) {
+            connectTo(address.getAddress());
+            return;
+        }
+        // A name server may take its time, and all peers share the event loop.
+        threads.start("mainstay-names", this::resolve);
+    }
+
+    private void resolve() {
+        try {
+            InetAddress[] found = resolver.resolve(address.getHostString());
+            loop.execute(() -> connectTo(found[Math.floorMod(attempts++, found.length)]));
+        } catch (IOException e) {
+            loop.execute(() -> onConnectFailed(e));
+        } catch (RejectedExecutionException shutDown) {
+            LOG.debug("The link ended while {} was looked up", address);
+        }
+    }
+
+    private void connectTo(InetAddress host) {
+        if (closed) {
+            return;
+        }
+        Bootstrap bootstrap =
+                PeerTransport.clientBootstrap(limits.idleTimeout())
+                        .group(loop)
+                        .option(ChannelOption.TCP_NODELAY, true)
+                        .option(
+                                ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                                (int) limits.maxBackoff().toMillis())
+                        .option(
+                                ChannelOption.WRITE_BUFFER_WATER_MARK,
+                                new WriteBufferWaterMark(
+                                        limits.queueBytes() / 2, limits.queueBytes()))
+                        .handler(
+                                new ChannelInitializer<Channel>() {
+                                    @Override
+                                    protected void initChannel(Channel channel) {
+                                        channel.pipeline()
+                                                .addLast(
+                                                        new IdleStateHandler(
+                                                                limits.heartbeatInterval().toMillis(),
+                                                                0,
+                                                                0,
+                                                                TimeUnit.MILLISECONDS));
+                                        PeerTls tls = tlsSupplier.get();
+                                        if (tls != null) {
+                                            channel.pipeline()
+                                                    .addLast(tls.clientHandler(channel, limits));
+                                        }
+                                        PeerFraming.install(channel.pipeline());
+                                        channel.pipeline().addLast(new ConnectionHandler());
+                                    }
+                                });
+        ChannelFuture attempt = bootstrap.connect(host, address.getPort());
+        connecting = attempt.channel();
+        attempt.addListener(
+                done -> {
+                    if (!done.isSuccess()) {
+                        onConnectFailed(done.cause());
+                    }
+                });
+    }
+
+    private void onConnectFailed(Throwable reason) {
+        rejected = false;
+        if (!closed) {
+            logFailureOnce("%s cannot be reached at %s: %s", reason.getMessage());
+            if (reason instanceof ConnectException && !(reason instanceof ConnectTimeoutException)) {
+                laneHandler.onConnectionRefused(node);
+            }
+        }
+        scheduleReconnect();
+    }
+
+    /// Once until the connection has lasted, and for one of a node's lanes: all go to the same place.
+    private void logFailureOnce(String format, @Nullable String reason) {
+        if (!failureLogged) {
+            failureLogged = true;
+            String hostAndPort = address.getHostString() + ":" + address.getPort();
+            Level level = starting ? Level.INFO : Level.WARN;
+            LOG.atLevel(lane == PeerLane.RAFT ? level : Level.DEBUG)
+                    .log(format.formatted(name.get(), hostAndPort, reason));
+        }
+    }
+
+    private void onEstablished(Channel channel, PeerHello response) {
+        if (closed) {
+            channel.close();
+            return;
+        }
+        established = new Established(channel, response.reads());
+        endStartupGrace();
+        LOG.debug("connected to {} for {}", name.get(), lane);
+        // Whoever ends connections as soon as they are made is not asked more and more often.
+        loop.schedule(
+                () -> resetBackoffIfStable(channel), limits.maxBackoff().toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void resetBackoffIfStable(Channel channel) {
+        Established current = established;
+        if (current != null && current.channel == channel) {
+            backoffMs = limits.initialBackoff().toMillis();
+            failureLogged = false;
+        }
+    }
+
+    private void onClosed() {
+        boolean wasEstablished = established != null;
+        established = null;
+        if (wasEstablished) {
+            laneHandler.onDisconnected(node);
+        }
+        scheduleReconnect();
+    }
+
+    private void scheduleReconnect() {
+        if (!closed) {
+            loop.schedule(this::connect, backoffMs, TimeUnit.MILLISECONDS);
+            backoffMs = Math.min(2 * backoffMs, limits.maxBackoff().toMillis());
+        }
+    }
+
+    /// Any thread.
+    void close() {
+        closed = true;
+        loop.execute(
+                () -> {
+                    if (connecting != null) {
+                        connecting.close();
+                    }
+                });
+    }
+
+    private final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf> {
+
+        private int idleIntervals;
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            context.writeAndFlush(hello.apply(node).encode());
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
+            if (established != null) {
+                if (frame.isReadable()) {
+                    laneHandler.onResponse(node, PeerFraming.copy(frame));
+                }
+                return;
+            }
+            String rejection = PeerHello.decodeRejection(frame);
+            rejected = rejection != null;
+            PeerHello response = rejection == null ? PeerHello.decode(frame) : null;
+            String problem = response == null ? rejection : validateHello(response, context.channel());
+            if (response != null && problem == null) {
+                PeerFraming.raiseFrameLimit(context.pipeline(), limits.frameBytes());
+                onEstablished(context.channel(), response);
+                return;
+            }
+            logFailureOnce(
+                    "%s does not talk at %s: %s",
+                    problem == null ? "something else answers there" : problem);
+            context.close();
+        }
+
+        private @Nullable String validateHello(PeerHello response, Channel channel) {
+            if (response.from() != node || !response.isCompatible()) {
+                return "node %d answers there, with versions %d to %d of the link"
+                        .formatted(response.from(), response.oldest(), response.newest());
+            }
+            return PeerTls.verifyPeer(channel, hello.apply(node).cluster(), node);
+        }
+
+        /// Nothing came for a while: is anybody there?
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof IdleStateEvent idle) {
+                idleIntervals = idle.isFirst() ? 1 : idleIntervals + 1;
+                // A node that starts on a busy machine takes its time for the first words, and each
+                // call that is given up costs it the same again.
+                Duration timeout = established == null ? limits.handshakeTimeout() : limits.idleTimeout();
+                if (idleIntervals * limits.heartbeatInterval().toMillis() >= timeout.toMillis()) {
+                    LOG.info("the connection to {} is closed: it is silent", name.get());
+                    context.close();
+                } else if (established != null) {
+                    PeerFraming.sendHeartbeat(context);
+                }
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            onClosed();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (cause.getCause() instanceof SSLException rejection) {
+                // One of both does not take the other's certificate: one that has ended, mostly.
+                logFailureOnce("%s does not talk at %s: %s", rejection.getMessage());
+            } else {
+                LOG.info("the connection to {} ended: {}", name.get(), cause.toString());
+            }
+            context.close();
+        }
+    }
+}

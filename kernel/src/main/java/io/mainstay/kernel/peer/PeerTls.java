@@ -1,0 +1,80 @@
+package io.mainstay.kernel.peer;
+
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/// TLS on both sides of a link: who calls and who is called show certificates of the cluster's authority, which name their nodes.
+final class PeerTls {
+
+    private static final String PROTOCOL = "TLSv1.3";
+
+    private final SslContext serverContext;
+    private final SslContext clientContext;
+
+    PeerTls(PeerKeys keys) throws IOException {
+        try {
+            // Who wants to join has no certificate yet: what it may say is decided when it has said
+            // who it is.
+            serverContext =
+                    SslContextBuilder.forServer(keys.key(), keys.certificate(), keys.authority())
+                            .sslProvider(SslProvider.JDK)
+                            .protocols(PROTOCOL)
+                            .trustManager(keys.trustedCas())
+                            .clientAuth(ClientAuth.OPTIONAL)
+                            .build();
+            // Nodes are known by their numbers, not by the addresses where they are.
+            clientContext =
+                    SslContextBuilder.forClient()
+                            .keyManager(keys.key(), keys.certificate(), keys.authority())
+                            .sslProvider(SslProvider.JDK)
+                            .protocols(PROTOCOL)
+                            .trustManager(keys.trustedCas())
+                            .endpointIdentificationAlgorithm("")
+                            .build();
+        } catch (SSLException | IllegalArgumentException e) {
+            throw new IOException("the certificate of this node cannot be used: " + e, e);
+        }
+    }
+
+    SslHandler serverHandler(Channel channel, PeerLimits limits) {
+        return withHandshakeTimeout(serverContext.newHandler(channel.alloc()), limits);
+    }
+
+    SslHandler clientHandler(Channel channel, PeerLimits limits) {
+        return withHandshakeTimeout(clientContext.newHandler(channel.alloc()), limits);
+    }
+
+    private static SslHandler withHandshakeTimeout(SslHandler handler, PeerLimits limits) {
+        handler.setHandshakeTimeoutMillis(limits.handshakeTimeout().toMillis());
+        return handler;
+    }
+
+    /// Why the other side of the connection is not the node that it says to be; null if it is, or if the link is not secured.
+    static @Nullable String verifyPeer(Channel channel, String cluster, int node) {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        if (handler == null) {
+            return null;
+        }
+        try {
+            var presented = handler.engine().getSession().getPeerCertificates()[0];
+            return presented instanceof X509Certificate certificate
+                            && PeerKeys.isIssuedTo(certificate, cluster, node)
+                    ? null
+                    : "its certificate is not that of node " + node;
+        } catch (SSLPeerUnverifiedException none) {
+            return "it shows no certificate";
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.mainstay.kernel.peer;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+
+import java.time.Duration;
+
+/// The sockets of the link: epoll where its library loads, otherwise NIO, which cannot tell the operating system to give up early.
+final class PeerTransport {
+
+    private static final boolean EPOLL = Epoll.isAvailable();
+
+    private PeerTransport() {}
+
+    static IoHandlerFactory ioHandlerFactory() {
+        return EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    }
+
+    /// @param unheard bytes that the other machine has not confirmed for so long end the connection
+    static Bootstrap clientBootstrap(Duration userTimeout) {
+        return EPOLL
+                ? new Bootstrap()
+                        .channel(EpollSocketChannel.class)
+                        .option(EpollChannelOption.TCP_USER_TIMEOUT, (int) userTimeout.toMillis())
+                : new Bootstrap().channel(NioSocketChannel.class);
+    }
+
+    /// @param unheard see [#caller]
+    static ServerBootstrap serverBootstrap(Duration userTimeout) {
+        return EPOLL
+                ? new ServerBootstrap()
+                        .channel(EpollServerSocketChannel.class)
+                        .childOption(EpollChannelOption.TCP_USER_TIMEOUT, (int) userTimeout.toMillis())
+                : new ServerBootstrap().channel(NioServerSocketChannel.class);
+    }
+}

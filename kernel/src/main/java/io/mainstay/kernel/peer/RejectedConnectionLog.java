@@ -1,0 +1,45 @@
+package io.mainstay.kernel.peer;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// Tells people of callers that are not heard. Who calls again and again, as a node does that starts before the others know it, is told of once a minute.
+/// Event loop only.
+final class RejectedConnectionLog {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RejectedConnectionLog.class);
+    private static final Duration SUPPRESSION_PERIOD = Duration.ofMinutes(1);
+
+    /// Of a minute: the log is not for strangers to fill.
+    static final int MAX_LINES = 100;
+
+    private final EventLoop loop;
+    private final Set<String> recentlyLogged = new HashSet<>();
+
+    RejectedConnectionLog(EventLoop loop) {
+        this.loop = loop;
+    }
+
+    /// @param why behind "a connection from somewhere"
+    void log(Level level, Channel from, String reason) {
+        String host =
+                from.remoteAddress() instanceof InetSocketAddress address
+                        ? address.getAddress().getHostAddress()
+                        : "a host that is gone";
+        String message = "a connection from %s %s".formatted(host, reason);
+        if (recentlyLogged.size() < MAX_LINES && recentlyLogged.add(message)) {
+            LOG.atLevel(level).log(message);
+            loop.schedule(() -> recentlyLogged.remove(message), SUPPRESSION_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+}

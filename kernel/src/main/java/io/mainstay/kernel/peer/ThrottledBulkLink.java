@@ -1,0 +1,70 @@
+package io.mainstay.kernel.peer;
+
+import io.mainstay.kernel.group.BulkLink;
+import io.netty.channel.EventLoop;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/// Hands over no more bytes a second than it is told: who asks for one piece after the other takes no more of the network, and of the other node's disk.
+final class ThrottledBulkLink implements BulkLink {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final PeerCalls files;
+    private final EventLoop loop;
+    private volatile long bytesPerSecond = Long.MAX_VALUE;
+
+    ThrottledBulkLink(PeerCalls files, EventLoop loop) {
+        this.files = files;
+        this.loop = loop;
+    }
+
+    /// Any thread.
+    void setRateLimit(long bytes) {
+        bytesPerSecond = bytes;
+    }
+
+    @Override
+    public CompletionStage<ByteBuffer> request(int node, ByteBuffer request) {
+        long startNanos = loop.ticker().nanoTime();
+        CompletableFuture<ByteBuffer> throttled = new CompletableFuture<>();
+        files.call(node, CallKind.REPLICAS, request, TIMEOUT)
+                .whenComplete(
+                        (response, failure) -> {
+                            if (response == null) {
+                                throttled.completeExceptionally(failure);
+                                return;
+                            }
+                            long due = transferNanos(response.remaining(), bytesPerSecond);
+                            completeAfter(due - (loop.ticker().nanoTime() - startNanos), throttled, response);
+                        });
+        return throttled;
+    }
+
+    /// How long so many bytes take.
+    static long transferNanos(int bytes, long bytesPerSecond) {
+        return (long) ((double) bytes / bytesPerSecond * TimeUnit.SECONDS.toNanos(1));
+    }
+
+    private void completeAfter(long nanos, CompletableFuture<ByteBuffer> throttled, ByteBuffer response) {
+        if (nanos <= 0) {
+            throttled.complete(response);
+            return;
+        }
+        try {
+            loop.schedule(() -> throttled.complete(response), nanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException stopped) {
+            throttled.completeExceptionally(stopped);
+        }
+    }
+
+    @Override
+    public void setHandler(Handler handler) {
+        files.serve(CallKind.REPLICAS, handler::onRequest);
+    }
+}

@@ -1,0 +1,42 @@
+package io.mainstay.kernel.question;
+
+import io.mainstay.kernel.peer.CallKind;
+import io.mainstay.kernel.peer.PeerCalls;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/// Questions as calls of one kind.
+///
+/// @param self raft id of this node
+/// @param members raft ids of all nodes of the cluster; without this one or with it
+public record PeerRpcTransport(
+        PeerCalls calls, CallKind kind, int self, Supplier<Set<Integer>> members)
+        implements RpcTransport {
+
+    @Override
+    public Set<Integer> others() {
+        Set<Integer> others = new TreeSet<>(members.get());
+        others.remove(self);
+        return others;
+    }
+
+    @Override
+    public CompletionStage<ByteBuffer> call(int node, ByteBuffer request, Duration timeout) {
+        return calls.call(node, kind, request, timeout);
+    }
+
+    @Override
+    public String displayName(int node) {
+        return calls.displayName(node);
+    }
+
+    @Override
+    public void serve(Handler handler) {
+        calls.serve(kind, handler::onRequest);
+    }
+}

@@ -1,0 +1,44 @@
+package io.mainstay.kernel.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.cluster.RemovalProbeSchedule.LinkState;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/// When a node asks whether it was taken out.
+class RemovalProbeScheduleTest {
+
+    private final RemovalProbeSchedule schedule = new RemovalProbeSchedule();
+
+    /// At which of so many looks node 2 is asked; node 3 talks, and never is.
+    private List<Integer> probedAt(int ticks, LinkState two, boolean hasLeader) {
+        return IntStream.rangeClosed(1, ticks)
+                .filter(
+                        _ -> {
+                            List<Integer> asked =
+                                    schedule.peersToProbe(Map.of(2, two, 3, LinkState.CONNECTED), hasLeader);
+                            assertThat(asked).doesNotContain(3);
+                            return asked.contains(2);
+                        })
+                .boxed()
+                .toList();
+    }
+
+    @Test
+    void unreachablePeerIsProbedAtStartupAndRarelyWhileThereIsALeader() {
+        assertThat(probedAt(10, LinkState.UNREACHABLE, false)).containsExactly(1, 5, 10);
+        assertThat(probedAt(3, LinkState.CONNECTED, true)).isEmpty();
+        assertThat(probedAt(60, LinkState.UNREACHABLE, true)).containsExactly(30, 60);
+    }
+
+    @Test
+    void rejectingPeerIsProbedAtOnceEvenIfThereIsALeader() {
+        assertThat(probedAt(3, LinkState.UNREACHABLE, true)).containsExactly(1);
+        assertThat(probedAt(11, LinkState.REJECTED, true)).containsExactly(1, 6, 11);
+    }
+}

@@ -1,0 +1,85 @@
+package io.mainstay.kernel.group;
+
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
+/// Tells the checker what a member's machine applies.
+final class CheckedMachine<C, R> extends ForwardingMachine<C, R> {
+
+    private final SimChecker checker;
+    private final SimNode member;
+    private final int group;
+    private long command;
+
+    CheckedMachine(StateMachine<C, R> machine, SimChecker checker, SimNode member, int group) {
+        super(machine);
+        this.checker = checker;
+        this.member = member;
+        this.group = group;
+    }
+
+    /// What a command is known by.
+    static long idOf(ByteBuffer command) {
+        CRC32C crc = new CRC32C();
+        crc.update(command.duplicate());
+        long first = command.remaining() >= Long.BYTES ? command.getLong(command.position()) : 0;
+        return crc.getValue() ^ first * 0x9E3779B97F4A7C15L;
+    }
+
+    @Override
+    public C decode(int version, ByteBuffer bytes) {
+        command = idOf(bytes);
+        return machine.decode(version, bytes);
+    }
+
+    @Override
+    public C decode(int version, ByteBuffer bytes, long address) {
+        command = idOf(bytes);
+        return machine.decode(version, bytes, address);
+    }
+
+    @Override
+    public C decodeWithPayload(int version, ByteBuffer head, long bodyAddress, int bodyBytes) {
+        command = idOf(head);
+        return machine.decodeWithPayload(version, head, bodyAddress, bodyBytes);
+    }
+
+    @Override
+    public Applied<R> apply(long offset, long timeMs, C decoded) {
+        Applied<R> applied = machine.apply(offset, timeMs, decoded);
+        // Behind the change: the state that a rebuild finds is neither before nor after the entry.
+        member.faultInjectors.get(group).throwIfArmed(FaultInjector.Part.APPLY);
+        int index = member.positions[group].next(offset);
+        long digest = member.workload().isComparedAt(offset) ? machine.digest() : 0;
+        member.traced(digest);
+        checker.onApplied(member.id, group, SimChecker.place(offset, index), command, digest);
+        return applied;
+    }
+
+    @Override
+    public void publish(long appliedOffset) {
+        member.faultInjectors.get(group).throwIfArmed(FaultInjector.Part.PUBLISH);
+        SimChecker.require(
+                appliedOffset >= member.publishedOffsets[group],
+                "group %d: the view of node %d goes back from offset %d to %d",
+                group,
+                member.id,
+                member.publishedOffsets[group],
+                appliedOffset);
+        machine.publish(appliedOffset);
+        member.publishedOffsets[group] = appliedOffset;
+    }
+
+    @Override
+    public void snapshot(SnapshotSink sink) {
+        member.faultInjectors.get(group).throwIfArmed(FaultInjector.Part.SNAPSHOT);
+        machine.snapshot(sink);
+    }
+
+    @Override
+    public void restore(int version, ByteBuffer section) {
+        member.faultInjectors.get(group).throwIfArmed(FaultInjector.Part.RESTORE);
+        machine.restore(version, section);
+        member.positions[group].next(-1);
+    }
+}

@@ -1,0 +1,41 @@
+package io.mainstay.kernel.group;
+
+import org.jspecify.annotations.Nullable;
+
+/// Makes one part of a group throw once.
+final class FaultInjector {
+
+    enum Part {
+        APPLY,
+        PUBLISH,
+        SNAPSHOT,
+        RESTORE,
+        APPEND,
+        APPENDED,
+        READ
+    }
+
+    private final Runnable onThrow;
+    private volatile @Nullable Part armed;
+
+    /// @param told each time when something was made to throw
+    FaultInjector(Runnable onThrow) {
+        this.onThrow = onThrow;
+    }
+
+    void arm(Part part) {
+        armed = part;
+    }
+
+    void disarm() {
+        armed = null;
+    }
+
+    void throwIfArmed(Part part) {
+        if (armed == part) {
+            armed = null;
+            onThrow.run();
+            throw new InjectedFault(part + " fails once");
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.mainstay.kernel.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mainstay.kernel.journal.JournalConfig;
+import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.real.RealPlatform;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// What a journal still has of a group that went from its node does not come back with it.
+@Timeout(120)
+class RemovedGroupTest {
+
+    private static final int SINGLE = GroupKind.SINGLE.id(1);
+    private static final int QUEUES = GroupKind.QUEUES.id(1);
+
+    @TempDir Path directory;
+
+    private ProbeMachine machine = new ProbeMachine();
+
+    private record Node(RaftGroups groups, SegmentedJournal journal) implements AutoCloseable {
+        @Override
+        public void close() throws IOException {
+            groups.close();
+            journal.close();
+        }
+    }
+
+    private Node open() throws Exception {
+        Node node = started();
+        assertThat(node.groups.awaitReady(Duration.ofSeconds(60))).isTrue();
+        return node;
+    }
+
+    private Node started() throws Exception {
+        Platform platform = RealPlatform.at(directory);
+        SegmentedJournal journal = SegmentedJournal.open(new JournalConfig(1 << 20, 0), platform);
+        RaftGroups groups =
+                RaftGroups.open(
+                        new RaftGroupsConfig(1, 1, 0, true, 1_000, Duration.ofMillis(100), 1 << 20),
+                        platform,
+                        journal,
+                        group -> {
+                            ProbeMachine made = new ProbeMachine();
+                            if (group.id() == SINGLE) {
+                                machine = made;
+                            }
+                            return List.of(made);
+                        });
+        groups.start();
+        return new Node(groups, journal);
+    }
+
+    /// Until a part of the log is in a snapshot only.
+    private static void fill(Node node, int group) {
+        await().atMost(Duration.ofSeconds(60))
+                .pollInterval(Duration.ofMillis(20))
+                .until(
+                        () -> {
+                            propose(node, group);
+                            return node.groups.group(group).status().logStartOffset() > 0;
+                        });
+    }
+
+    private static void propose(Node node, int group) throws Exception {
+        CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
+        node.groups
+                .group(group)
+                .propose(SteppedNode.proposal(Durability.QUORUM_FSYNC, told, 7, 500));
+        assertThat(told.get(30, TimeUnit.SECONDS)).isInstanceOf(ProposalOutcome.Applied.class);
+    }
+
+    /// A node goes back to a release that does not know one of its groups, and comes again.
+    @Test
+    void nodeLocalGroupIsResetAfterADowngrade() throws Exception {
+        try (Node node = open()) {
+            fill(node, SINGLE);
+        }
+        // As that release does it with groups that it does not have.
+        SnapshotStore.deleteAll(RealPlatform.at(directory).disk(), SINGLE);
+        try (Node node = open()) {
+            assertThat(machine.publishedCount).isZero();
+            propose(node, SINGLE);
+        }
+        try (Node node = open()) {
+            propose(node, SINGLE);
+            assertThat(machine.publishedCount).isEqualTo(2);
+        }
+    }
+
+    /// Others have taken the queues over from the node that founded the cluster, and it gets copies of them later.
+    @Test
+    void readdedDataGroupStartsEmpty() throws Exception {
+        try (Node node = open()) {
+            fill(node, QUEUES);
+        }
+        NodeIdentity.read(RealPlatform.at(directory).disk())
+                .withDataGroups(0)
+                .write(RealPlatform.at(directory).disk());
+        try (Node node = open()) {
+            assertThat(node.groups.hosted(GroupKind.QUEUES)).isEmpty();
+            assertThat(node.groups.removedGroupIds()).containsExactly(QUEUES);
+            node.groups.addDataReplicas(1);
+        }
+        for (int start = 0; start < 2; start++) {
+            try (Node node = started()) {
+                RaftGroup.GroupStatus now = node.groups.group(QUEUES).status();
+                assertThat(now.endOffset()).isZero();
+                assertThat(now.voters()).as("it waits for those of the others").isEmpty();
+            }
+        }
+    }
+}

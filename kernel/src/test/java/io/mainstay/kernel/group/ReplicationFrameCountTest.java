@@ -1,0 +1,41 @@
+package io.mainstay.kernel.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/// What followers and their leader tell each other while one command follows another.
+class ReplicationFrameCountTest {
+
+    /// A batch takes its entries to each of two followers and their word back, which is four frames. That it is committed they hear with the next one, but for the raft group of
+    /// the cluster itself. Told twice of each, the four groups of a simulation need 6.5 frames for an entry, idle times included.
+    @Test
+    void dataGroupFollowersGetNoSeparateCommitNotification() {
+        KernelSimulation.Report report =
+                KernelSimulation.run(
+                        1,
+                        3,
+                        FaultMix.allFaultsWith(ReplicationFrameCountTest::disableFaults),
+                        new LedgerWorkload(),
+                        PlantedBug.NONE);
+        SimChecker.Counts counts = report.counts();
+        assertThat(counts.acknowledged).isGreaterThan(1_000);
+        assertThat((double) counts.frames / counts.acknowledged).isLessThan(6);
+    }
+
+    private static void disableFaults(FaultMix mix) {
+        mix.heal();
+        mix.chaosMs = 1_500;
+        mix.opMs = 2;
+        mix.readShare = 0;
+        mix.submitShare = 0;
+        mix.disconnectMs = 0;
+        mix.partitionMs = 0;
+        mix.killMs = 0;
+        mix.powerMs = 0;
+        mix.blackoutMs = 0;
+        mix.stallMs = 0;
+        mix.resignMs = 0;
+        mix.throwMs = 0;
+    }
+}

@@ -1,0 +1,56 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.platform.Clock;
+
+/// The time of one group on one member, whose stamps are told to the [SimChecker].
+final class SimGroupClock extends GroupClock {
+
+    private final GroupClock time;
+    private final Clock clock;
+    private final TimestampListener listener;
+    private boolean continuous;
+    private long lastMs;
+    private long lastNanos;
+
+    interface TimestampListener {
+        /// @param carried whether this process has heard or made an earlier stamp: then it knows how long that is ago
+        void onTimestamp(long ms, long nanos, boolean continuous);
+    }
+
+    SimGroupClock(GroupClock time, Clock clock, TimestampListener listener) {
+        super(clock);
+        this.time = time;
+        this.clock = clock;
+        this.listener = listener;
+    }
+
+    @Override
+    long nowMs(boolean soleVoter) {
+        return time.nowMs(soleVoter);
+    }
+
+    @Override
+    synchronized long nextTimestamp(boolean soleVoter) {
+        long ms = time.nextTimestamp(soleVoter);
+        long nanos = clock.nanoTime();
+        long passedMs = (nanos - lastNanos) / 1_000_000;
+        SimChecker.require(
+                lastMs == 0 || ms >= lastMs + passedMs - passedMs / 8 - SimChecker.CLOCK_SLACK_MS,
+                "the time of a leader stands still: %d ms are stamped %d ms after %d",
+                ms,
+                passedMs,
+                lastMs);
+        lastMs = ms;
+        lastNanos = nanos;
+        // A lone voter follows its own clock, which may have been ahead all the time.
+        listener.onTimestamp(ms, nanos, continuous && !soleVoter);
+        continuous = true;
+        return ms;
+    }
+
+    @Override
+    synchronized void onEntryApplied(long stampMs, boolean live) {
+        continuous |= live;
+        time.onEntryApplied(stampMs, live);
+    }
+}

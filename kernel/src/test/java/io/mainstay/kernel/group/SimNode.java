@@ -1,0 +1,567 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.kernel.group.InitialVoters.Voter;
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.journal.JournalConfig;
+import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.platform.Clock;
+import io.mainstay.platform.Disk;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.Threads;
+import io.mainstay.platform.sim.SimDisk;
+
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/// One node of a simulation: the kernel of production, its three threads run as events.
+final class SimNode {
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    final int id;
+    final SimDisk disk = new SimDisk(64L << 20);
+    final SimScheduler.NodeClock clock;
+
+    /// By group: the last offset that its view shows.
+    final long[] publishedOffsets;
+
+    /// By group: what makes it throw.
+    final List<FaultInjector> faultInjectors = new ArrayList<>();
+
+    boolean up;
+    int incarnation;
+    PeerLink.@Nullable Receiver receiver;
+    BulkLink.@Nullable Handler bulk;
+    @Nullable RaftGroups groups;
+
+    private final KernelSimulation simulation;
+    private final SimScheduler scheduler;
+    private final RandomGenerator random;
+    private @Nullable Journal journal;
+    private long driverDue = NEVER;
+    private boolean syncDue;
+    private boolean applyDue;
+    private boolean idleDue;
+    private long stalledUntil;
+    private int votesSeen;
+    private final long[] rebuildsSeen;
+
+    /// By group, if the workload has bodies.
+    private final PayloadMachine[] payloadMachines;
+
+    /// Where the machines of each group are in its log.
+    final CommandPosition[] positions;
+
+    /// Groups that took a snapshot of another member. Bodies travel with those of the kind `QUEUES` only.
+    private final boolean[] installedSnapshot;
+
+    private long relocatedSeen;
+
+    SimNode(int id, KernelSimulation simulation, RandomGenerator random) {
+        this.id = id;
+        this.simulation = simulation;
+        this.scheduler = simulation.scheduler;
+        this.random = random;
+        this.clock =
+                scheduler
+                .new NodeClock(
+                        random.nextInt(-simulation.mix.clockSkewMs, simulation.mix.clockSkewMs));
+        this.publishedOffsets = new long[simulation.groupCount];
+        this.rebuildsSeen = new long[simulation.groupCount];
+        this.payloadMachines = new PayloadMachine[simulation.groupCount];
+        this.installedSnapshot = new boolean[simulation.groupCount];
+        this.positions = new CommandPosition[simulation.groupCount];
+        Arrays.setAll(positions, group -> new CommandPosition());
+        for (int group = 0; group < simulation.groupCount; group++) {
+            faultInjectors.add(new FaultInjector(() -> simulation.checker.counts.thrown++));
+        }
+    }
+
+    /// Counts the commands of an entry, whichever machine they are for.
+    static final class CommandPosition {
+        private long lastOffset = -1;
+        private int index;
+
+        int next(long offset) {
+            index = offset == lastOffset ? index + 1 : 0;
+            lastOffset = offset;
+            return index;
+        }
+    }
+
+    static InitialVoters voters(int nodes) {
+        List<Voter> all = new ArrayList<>();
+        for (int node = 1; node <= nodes; node++) {
+            InetSocketAddress address = InetSocketAddress.createUnresolved("node-" + node, 7000);
+            all.add(new Voter(node, new Uuid(77, node), address));
+        }
+        return new InitialVoters(all);
+    }
+
+    void start() throws IOException {
+        incarnation++;
+        faultInjectors.forEach(FaultInjector::disarm);
+        Arrays.fill(publishedOffsets, -1);
+        Arrays.fill(rebuildsSeen, 0);
+        relocatedSeen = 0;
+        PlantedBug plant = simulation.plant;
+        Disk seen = plant.disk(disk);
+        if (!disk.exists("identity")) {
+            new NodeIdentity(
+                            NodeIdentity.FORMAT,
+                            id,
+                            simulation.groupCount - 1,
+                            0,
+                            "simulated",
+                            new Uuid(77, id),
+                            plant.joins(
+                                    simulation.mix.bootstrapNodes > 0 && id > simulation.mix.bootstrapNodes))
+                    .write(disk);
+        }
+        Platform platform =
+                new Platform(
+                        clock,
+                        new SplittableRandom(random.nextLong()),
+                        seen,
+                        new EventThreads(incarnation));
+        RaftGroupsConfig config =
+                new RaftGroupsConfig(
+                        id,
+                        simulation.groupCount - 1,
+                        simulation.mix.snapshotBytes / 2
+                                + random.nextInt(simulation.mix.snapshotBytes),
+                        Duration.ofMillis(200 + random.nextInt(2_000)),
+                        simulation.mix.maxPendingBytes);
+        SimHost host = new SimHost(this, platform, new SplittableRandom(random.nextLong()));
+        journal =
+                plant.journal(
+                        SegmentedJournal.open(
+                                new JournalConfig(simulation.mix.segmentBytes, 0), platform));
+        groups =
+                RaftGroups.open(
+                        config,
+                        platform,
+                        journal,
+                        group -> machines(host, plant, group.id()),
+                        new Wiring(simulation.network.linkOf(this)));
+        up = true;
+        driverDue = NEVER;
+        syncDue = false;
+        applyDue = false;
+        idleDue = false;
+        driveAt(scheduler.now());
+        apply(0);
+        simulation.workload.onNodeStarted(host);
+    }
+
+    SimWorkload workload() {
+        return simulation.workload;
+    }
+
+    /// Runs `body` if this life of the node goes on.
+    void schedule(long nanos, Runnable task) {
+        int started = incarnation;
+        scheduler.schedule(
+                nanos,
+                () -> {
+                    if (incarnation == started) {
+                        task.run();
+                        afterStep();
+                    }
+                });
+    }
+
+    void scheduleExternal(long nanos, Runnable task) {
+        scheduler.schedule(nanos, task);
+    }
+
+    long now() {
+        return scheduler.now();
+    }
+
+    private List<StateMachine<?, ?>> machines(SimHost host, PlantedBug plant, int group) {
+        List<StateMachine<?, ?>> watched = new ArrayList<>();
+        for (StateMachine<?, ?> machine : simulation.workload.machines(host, group)) {
+            if (machine instanceof PayloadMachine shelf) {
+                payloadMachines[group] = shelf;
+            }
+            watched.add(watched(plant.machine(machine, clock), group));
+        }
+        return watched;
+    }
+
+    private <C, R> StateMachine<C, R> watched(StateMachine<C, R> machine, int group) {
+        return new CheckedMachine<>(machine, simulation.checker, this, group);
+    }
+
+    /// Each body that a leader may be asked for is there and is what was put.
+    void checkPayloads() {
+        for (int group = 0; group < payloadMachines.length; group++) {
+            boolean has = !installedSnapshot[group] || GroupKind.QUEUES.has(group);
+            if (payloadMachines[group] != null && has && group(group).activeLeaderTerm() >= 0) {
+                payloadMachines[group].check(
+                        group(group).payloads(), "group %d of node %d".formatted(group, id));
+            }
+        }
+        simulation.checker.counts.relocatedBytes += groups.relocatedBytes() - relocatedSeen;
+        relocatedSeen = groups.relocatedBytes();
+    }
+
+    /// The process or the current is gone, without a word to anybody.
+    void crash(boolean powerCut) {
+        if (!up) {
+            return;
+        }
+        up = false;
+        incarnation++;
+        RaftGroups ended = groups;
+        groups = null;
+        if (powerCut) {
+            simulation.checker.counts.powerCuts++;
+            reportUnsyncedEntries(ended);
+            disk.powerCut(random);
+        } else {
+            simulation.checker.counts.kills++;
+            disk.killProcess();
+        }
+    }
+
+    private void reportUnsyncedEntries(RaftGroups ended) {
+        if (simulation.nodes > 1) {
+            // Nobody applies what is not synced.
+            return;
+        }
+        for (GroupEngine engine : ended.engines()) {
+            LocalGroup group = engine.group();
+            long end = group.log.endOffset().offset();
+            for (BatchRef last = group.log.batchContaining(end - 1);
+                    last != null && last.recordEnd > journal.synced();
+                    last = group.log.batchContaining(end - 1)) {
+                end = last.baseOffset;
+            }
+            simulation.checker.onUnsyncedLost(group.id, end);
+        }
+    }
+
+    /// Ends in order.
+    void stop() throws IOException {
+        if (up) {
+            up = false;
+            incarnation++;
+            groups.close();
+            groups = null;
+            journal.close();
+            disk.killProcess();
+        }
+    }
+
+    void stall(long ms) {
+        stalledUntil = Math.max(stalledUntil, scheduler.now() + ms * SimScheduler.MS);
+    }
+
+    void receive(int from, ByteBuffer frame) {
+        if (up) {
+            receiver.onFrame(from, frame);
+            afterStep();
+        }
+    }
+
+    /// The connection to `other` is gone.
+    void onDisconnected(int other) {
+        if (up) {
+            receiver.onDisconnected(other);
+            afterStep();
+        }
+    }
+
+    /// Nobody listens at `other`.
+    void onConnectionRefused(int other) {
+        if (up) {
+            receiver.onConnectionRefused(other);
+            afterStep();
+        }
+    }
+
+    void traced(long value) {
+        scheduler.mix(value);
+    }
+
+    LocalGroup group(int group) {
+        return groups.engine(group).group();
+    }
+
+    /// What any thread may have left to do for the three of them.
+    void afterStep() {
+        if (!up) {
+            return;
+        }
+        if (groups.scheduler.driverSignal.consumeSignal()) {
+            driveAt(scheduler.now() + random.nextInt(20_000));
+        }
+        if (groups.scheduler.syncSignal.consumeSignal() && !syncDue) {
+            syncDue = true;
+            syncIn(50_000 + (long) (random.nextDouble() * simulation.mix.syncMs * 1e6));
+        }
+        if (groups.scheduler.applySignal.consumeSignal() && !applyDue) {
+            apply(random.nextInt(8) == 0 ? random.nextInt(3_000_000) : random.nextInt(50_000));
+        }
+    }
+
+    private void driveAt(long time) {
+        if (time >= driverDue) {
+            return;
+        }
+        driverDue = time;
+        int started = incarnation;
+        scheduler.schedule(
+                time - scheduler.now(),
+                () -> {
+                    if (incarnation == started && driverDue == time) {
+                        driverDue = NEVER;
+                        drive();
+                    }
+                });
+    }
+
+    private void drive() {
+        long wait =
+                (simulation.nodes == 1 || simulation.mix.driversSync) && random.nextBoolean()
+                        ? groups.scheduler.driveAndSync()
+                        : groups.scheduler.drive();
+        simulation.network.flush();
+        check();
+        cutPowerAfterVote();
+        driveAt(scheduler.now() + Math.max(wait, 1_000));
+        afterStep();
+    }
+
+    private void check() {
+        for (GroupEngine engine : groups.engines()) {
+            LocalGroup group = engine.group();
+            LocalGroup.Fence fence = group.fence();
+            if (fence != null) {
+                requireInjectedFault(group, fence.cause());
+                continue;
+            }
+            simulation.checker.counts.rebuilds += group.rebuilds - rebuildsSeen[group.id];
+            rebuildsSeen[group.id] = group.rebuilds;
+            var quorum = EngineAccess.quorum(engine.client());
+            if (quorum.isLeader()) {
+                simulation.checker.onLeader(id, group.id, quorum.epoch());
+            }
+        }
+    }
+
+    /// A group is fenced because a test wanted it, or something is wrong.
+    private void requireInjectedFault(LocalGroup group, Throwable cause) {
+        if (cause instanceof SimulationFailure found) {
+            throw found;
+        }
+        if (!(cause instanceof InjectedFault)) {
+            throw new SimulationFailure(
+                    "group %d of node %d is fenced: %s".formatted(group.id, id, cause), cause);
+        }
+    }
+
+    /// Makes a part of a group throw at its next use. A group that is fenced has enough to do.
+    void injectFault(int group, FaultInjector.Part part) {
+        if (up && !group(group).isFenced()) {
+            faultInjectors.get(group).arm(part);
+        }
+    }
+
+    /// Cuts the current right after a vote or a term was written and before it is synced.
+    private void cutPowerAfterVote() {
+        double aim = simulation.mix.powerCutAfterVoteShare;
+        if (aim == 0 || simulation.isHealed()) {
+            return;
+        }
+        int votes = 0;
+        for (GroupEngine engine : groups.engines()) {
+            votes += EngineAccess.quorum(engine.client()).epoch();
+        }
+        boolean hit = votes != votesSeen && random.nextDouble() < aim;
+        votesSeen = votes;
+        if (hit) {
+            int started = incarnation;
+            scheduler.schedule(
+                    random.nextInt(1_500_000),
+                    () -> {
+                        if (incarnation == started && !simulation.isHealed()) {
+                            simulation.crash(this, true);
+                        }
+                    });
+        }
+    }
+
+    private void syncIn(long nanos) {
+        int started = incarnation;
+        scheduler.schedule(
+                nanos,
+                () -> {
+                    if (incarnation != started) {
+                        return;
+                    }
+                    if (scheduler.now() < stalledUntil) {
+                        syncIn(stalledUntil - scheduler.now());
+                        return;
+                    }
+                    syncDue = false;
+                    groups.scheduler.syncJournal();
+                    afterStep();
+                });
+    }
+
+    private void apply(long nanos) {
+        applyDue = true;
+        int started = incarnation;
+        scheduler.schedule(
+                nanos,
+                () -> {
+                    if (incarnation != started) {
+                        return;
+                    }
+                    applyDue = false;
+                    long wait = groups.scheduler.applyIteration();
+                    check();
+                    if (payloadMachines[0] != null && random.nextInt(8) == 0) {
+                        checkPayloads();
+                    }
+                    if (wait < SimScheduler.MS) {
+                        apply(10_000);
+                    } else {
+                        idleApply();
+                    }
+                    afterStep();
+                });
+    }
+
+    /// The apply thread looks once a second even if nobody wakes it.
+    private void idleApply() {
+        if (idleDue) {
+            return;
+        }
+        idleDue = true;
+        int started = incarnation;
+        scheduler.schedule(
+                1_000 * SimScheduler.MS,
+                () -> {
+                    if (incarnation == started) {
+                        idleDue = false;
+                        if (!applyDue) {
+                            apply(0);
+                        }
+                    }
+                });
+    }
+
+    /// The groups of this node: real parts, but for the network and what is planted.
+    private final class Wiring extends GroupWiring {
+
+        /// Room for a few payloads, so that some are rejected.
+        private final LargeCommands large =
+                new LargeCommands(simulation.mix.chunkBytes, 30L * simulation.mix.chunkBytes);
+
+        Wiring(PeerLink link) {
+            super(link);
+        }
+
+        @Override
+        LargeCommands largeCommands() {
+            return large;
+        }
+
+        /// Small, so that bodies are read from the journal and where they lie is packed.
+        @Override
+        PayloadCache newPayloadCache() {
+            return new PayloadCache(8_000, 3);
+        }
+
+        @Override
+        boolean isStandalone() {
+            return simulation.nodes == 1;
+        }
+
+        @Override
+        EngineTimeouts timeouts() {
+            return new EngineTimeouts(300, 150, simulation.mix.requestMs, 90);
+        }
+
+        @Override
+        GroupClock newClock(int group, Clock ofNode) {
+            GroupClock sound = simulation.plant.time(ofNode);
+            return simulation.nodes == 1
+                    ? sound
+                    : new SimGroupClock(
+                            sound,
+                            ofNode,
+                            (ms, nanos, carried) ->
+                                    simulation.checker.onTimestamp(id, group, ms, nanos, carried));
+        }
+
+        @Override
+        HoldRules rules() {
+            return simulation.plant.rules();
+        }
+
+        @Override
+        InitialVoters initialVoters(NodeIdentity identity) {
+            return simulation.mix.bootstrapNodes > 0 ? InitialVoters.soleVoter(identity) : voters(simulation.nodes);
+        }
+
+        @Override
+        JournalRaftLog newLog(int group, Journal journal, SnapshotStore snapshots) {
+            SimLog log = simulation.plant.log(group, journal, snapshots, simulation.checker);
+            log.faultInjector = faultInjectors.get(group);
+            log.onSnapshotInstalled = () -> installedSnapshot[group] |= up;
+            return log;
+        }
+
+        @Override
+        JournalStateStore newStateStore(int group, int nodeId, Journal journal) {
+            return simulation.plant.store(group, nodeId, journal);
+        }
+    }
+
+    /// The kernel's own threads are run by the simulation; what it starts for a while runs as one event.
+    private final class EventThreads implements Threads {
+        private final int started;
+
+        EventThreads(int incarnation) {
+            this.started = incarnation;
+        }
+
+        @Override
+        public Handle start(String name, Runnable task) {
+            scheduler.schedule(
+                    random.nextInt(30_000_000),
+                    () -> {
+                        if (incarnation == started) {
+                            task.run();
+                            afterStep();
+                        }
+                    });
+            return () -> {};
+        }
+
+        @Override
+        public Handle every(String name, Duration period, Runnable work) {
+            throw new SimulationFailure("a thread " + name, null);
+        }
+
+        @Override
+        public Handle startVirtual(String name, Runnable task) {
+            throw new SimulationFailure("a thread " + name, null);
+        }
+    }
+}
