@@ -1,6 +1,6 @@
 package io.mainstay.server.node;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
 import io.mainstay.cli.user.NewPassword;
@@ -36,8 +36,8 @@ public final class FirstUser {
             NodeConfig config, String name, @Nullable String password, boolean anyway)
             throws IOException {
         try (Core core = Core.open(config)) {
-            Access access = core.services().get(Access.class);
-            if (access.required() && !anyway) {
+            AccessControl access = core.services().get(AccessControl.class);
+            if (access.isAuthRequired() && !anyway) {
                 return new Made(access.users().size(), "");
             }
             String chosen = password == null ? access.newPassword() : password;
@@ -48,17 +48,17 @@ public final class FirstUser {
 
     /// Makes the admin of a node that others will reach and that has no users, if the environment has a password for it: the first of several nodes cannot be given one
     /// before it runs.
-    static void ifNeeded(NodeConfig config, Access access) throws IOException {
+    static void ifNeeded(NodeConfig config, AccessControl access) throws IOException {
         String password = System.getenv(NewPassword.VARIABLE);
         if (config.beyondLoopback()
-                && !access.required()
+                && !access.isAuthRequired()
                 && password != null
                 && !password.isEmpty()) {
             make(access, ADMIN, password);
         }
     }
 
-    private static void make(Access access, String name, String password) throws IOException {
+    private static void make(AccessControl access, String name, String password) throws IOException {
         try {
             CompletableFuture<AccessOutcome> outcome = new CompletableFuture<>();
             access.putUser(name, Role.ADMIN, password, outcome::complete);
@@ -75,10 +75,10 @@ public final class FirstUser {
         switch (outcome) {
             case AccessOutcome.Done done -> {}
             case AccessOutcome.NotFound notFound -> throw new NodeStartException("no such user");
-            case AccessOutcome.Refused refused -> throw new NodeStartException(refused.why());
+            case AccessOutcome.Rejected refused -> throw new NodeStartException(refused.message());
             case AccessOutcome.Unknown unknown ->
                     throw new NodeStartException(
-                            "the user may or may not have been made: " + unknown.why());
+                            "the user may or may not have been made: " + unknown.message());
         }
     }
 }

@@ -14,10 +14,10 @@ import io.mainstay.messaging.api.Traffic;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
-import io.mainstay.registry.api.InstanceStatus;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ProtectionView;
 import io.mainstay.registry.api.ProtectionView.Scope;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryTotals;
 import io.mainstay.server.history.Event;
 import io.mainstay.server.history.History;
@@ -43,7 +43,7 @@ final class HistorySampler implements AutoCloseable {
     private final Platform platform;
     private final RaftGroups groups;
     private final Journal journal;
-    private final Registry registry;
+    private final ServiceRegistry registry;
     private final MessagingTotals messages;
     private final Clients clients;
     private final Traffic traffic;
@@ -75,7 +75,7 @@ final class HistorySampler implements AutoCloseable {
         this.platform = core.platform();
         this.groups = core.groups();
         this.journal = core.journal();
-        this.registry = core.services().get(Registry.class);
+        this.registry = core.services().get(ServiceRegistry.class);
         this.messages = messages;
         Messaging messaging = core.services().get(Messaging.class);
         this.clients = messaging.clients();
@@ -203,7 +203,7 @@ final class HistorySampler implements AutoCloseable {
                 values,
                 Series.REGISTRY_CHANGES,
                 (to.registry().changes() - from.registry().changes()) / seconds);
-        set(values, Series.BEATS, (to.registry().beats() - from.registry().beats()) / seconds);
+        set(values, Series.BEATS, (to.registry().heartbeats() - from.registry().heartbeats()) / seconds);
         set(values, Series.CPU, (to.cpuNanos() - from.cpuNanos()) / 1e9 / seconds);
         set(values, Series.JOURNAL, (to.journal().end() - from.journal().end()) / seconds);
         long syncs = to.journal().syncs() - from.journal().syncs();
@@ -223,7 +223,7 @@ final class HistorySampler implements AutoCloseable {
             for (int count : view.statusCounts().values()) {
                 instances += count;
             }
-            up += view.statusCounts().getOrDefault(InstanceStatus.UP, 0);
+            up += view.statusCounts().getOrDefault(ServiceInstanceStatus.UP, 0);
         }
         set(values, Series.SERVICES, services);
         set(values, Series.INSTANCES, instances);

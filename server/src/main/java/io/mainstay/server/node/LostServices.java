@@ -1,6 +1,6 @@
 package io.mainstay.server.node;
 
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView.Change;
 
 import java.util.LinkedHashMap;
@@ -19,11 +19,11 @@ final class LostServices {
 
     private record Service(String namespace, String name) {}
 
-    private final Registry registry;
+    private final ServiceRegistry registry;
     private final Map<Service, Long> gone = new LinkedHashMap<>();
     private volatile List<String> sentence = List.of();
 
-    LostServices(Registry registry) {
+    LostServices(ServiceRegistry registry) {
         this.registry = registry;
     }
 

@@ -1,6 +1,6 @@
 package io.mainstay.server.node;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.cli.BuildInfo;
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.NodeServices;
@@ -23,7 +23,7 @@ import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.backup.BackupMaker;
 import io.mainstay.server.backup.BackupSchedule;
 import io.mainstay.server.command.StartedNode;
@@ -75,8 +75,8 @@ public final class Node implements StartedNode {
             }
             Core core = Core.open(config, services, watch);
             node.parts.add(core);
-            FirstUser.ifNeeded(config, services.get(Access.class));
-            OpenNetwork.check(config, services.get(Access.class));
+            FirstUser.ifNeeded(config, services.get(AccessControl.class));
+            OpenNetwork.check(config, services.get(AccessControl.class));
             watch.step(() -> "opens its ports; open are " + node.addresses().keySet());
             node.heads(config, core, tracing);
             core.domains().forEach(Domain::onListening);
@@ -214,7 +214,7 @@ public final class Node implements StartedNode {
                         config.tls(),
                         core.platform(),
                         new AccessAuthenticator(
-                                services.get(Access.class), config.beyondLoopback()),
+                                services.get(AccessControl.class), config.beyondLoopback()),
                         services,
                         heads::endpoints,
                         metrics,
@@ -311,7 +311,7 @@ public final class Node implements StartedNode {
                 core.groups(),
                 core.cluster(),
                 core.journal(),
-                core.services().get(Registry.class),
+                core.services().get(ServiceRegistry.class),
                 alarm,
                 vitals,
                 config.values().isOn("transactions.pause-outgoing-calls"),

@@ -9,7 +9,7 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ProtectionView.Scope;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ record NodeHealth(
         RaftGroups groups,
         ClusterManager cluster,
         Journal journal,
-        Registry registry,
+        ServiceRegistry registry,
         ResourceAlarm alarm,
         VitalsMonitor vitals,
         boolean callsPaused,

@@ -1,7 +1,7 @@
 package io.mainstay.server.node;
 
-import io.mainstay.access.api.Access;
-import io.mainstay.access.api.Port;
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AuthPort;
 import io.mainstay.server.config.NodeConfig;
 
 import org.slf4j.Logger;
@@ -17,17 +17,17 @@ final class OpenNetwork {
 
     private OpenNetwork() {}
 
-    private static String open(Access access) {
-        return Arrays.stream(Port.values())
-                .filter(port -> !access.ports().closed().contains(port))
-                .map(Port::word)
+    private static String open(AccessControl access) {
+        return Arrays.stream(AuthPort.values())
+                .filter(port -> !access.portPolicy().closed().contains(port))
+                .map(AuthPort::externalName)
                 .collect(Collectors.joining(", "));
     }
 
     /// @throws NodeStartException if everybody could do everything; it says what to type
-    static void check(NodeConfig config, Access access) throws NodeStartException {
+    static void check(NodeConfig config, AccessControl access) throws NodeStartException {
         if (!config.beyondLoopback()) {
-            if (!access.required()) {
+            if (!access.isAuthRequired()) {
                 LOG.info(
                         "there are no users: everybody on this machine may do everything; 'mainstay user add NAME' makes an admin and closes the node");
             } else if (!open(access).isEmpty()) {
@@ -37,7 +37,7 @@ final class OpenNetwork {
             }
             return;
         }
-        if (!access.required()) {
+        if (!access.isAuthRequired()) {
             throw new NodeStartException(
                     "bind is %s, which other machines can reach, and there are no users yet: type 'mainstay user init --data %s' once, with the --config and -X of this start, which makes the user admin and prints its password; then start again."
                             .formatted(config.bind(), config.dataDir()));

@@ -1,10 +1,10 @@
 package io.mainstay.server.node;
 
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Change;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstancesView;
 
 import java.util.HashMap;
 import java.util.Iterator;
@@ -25,7 +25,7 @@ final class RegistryEvents {
     private static final int NAMED = 5;
     private static final int MAX_SERVICES = 1_000;
 
-    private final Registry registry;
+    private final ServiceRegistry registry;
     private final Consumer<String> told;
     private final LostServices lost;
     private final Map<String, Long> seen = new HashMap<>();
@@ -42,7 +42,7 @@ final class RegistryEvents {
     }
 
     /// What is registered already is no news.
-    RegistryEvents(Registry registry, LostServices lost, Consumer<String> told) {
+    RegistryEvents(ServiceRegistry registry, LostServices lost, Consumer<String> told) {
         this.registry = registry;
         this.lost = lost;
         this.told = told;
@@ -83,7 +83,7 @@ final class RegistryEvents {
                 new Service(change.instance().key().namespace(), change.instance().key().service());
         boolean down =
                 change.kind() == RegistryView.Kind.MODIFIED
-                        && change.instance().status() != InstanceStatus.UP;
+                        && change.instance().status() != ServiceInstanceStatus.UP;
         if (change.kind() == RegistryView.Kind.MODIFIED && !down) {
             return;
         }
@@ -122,13 +122,13 @@ final class RegistryEvents {
     }
 
     private String of(Service service, Counts counts) {
-        ServiceView view = registry.view(service.namespace()).service(service.name());
+        ServiceInstancesView view = registry.view(service.namespace()).service(service.name());
         int left = view == null ? 0 : view.instances().size();
         long up =
                 view == null
                         ? 0
                         : view.instances().stream()
-                                .filter(instance -> instance.status() == InstanceStatus.UP)
+                                .filter(instance -> instance.status() == ServiceInstanceStatus.UP)
                                 .count();
         StringBuilder text = new StringBuilder(shown(service.namespace(), service.name()));
         text.append(":");

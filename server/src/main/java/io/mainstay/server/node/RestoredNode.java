@@ -1,10 +1,10 @@
 package io.mainstay.server.node;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.group.SnapshotLoadPolicy;
 import io.mainstay.messaging.service.MessagingTotals;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.transactions.api.Transactions;
@@ -65,7 +65,7 @@ public final class RestoredNode {
             SnapshotLoadPolicy.requireLoaded(core.groups());
             forgetOthers(core);
             NodeServices services = core.services();
-            Registry registry = services.get(Registry.class);
+            ServiceRegistry registry = services.get(ServiceRegistry.class);
             List<RegistryView> views = registry.namespaces().stream().map(registry::view).toList();
             MessagingTotals.Now messaging = services.get(MessagingTotals.class).now();
             Transactions transactions = services.get(Transactions.class);
@@ -78,7 +78,7 @@ public final class RestoredNode {
                             .sum(),
                     messaging.queues(),
                     messaging.ready(),
-                    services.get(Access.class).users().size(),
+                    services.get(AccessControl.class).users().size(),
                     services.get(io.mainstay.log.api.Logs.class).topics().all().size(),
                     transactions.totals().open(),
                     transactions.jobs().all().size());

@@ -8,14 +8,14 @@ import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.LeaseView;
-import io.mainstay.registry.api.Origin;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RenewOutcome;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
@@ -42,7 +42,7 @@ import java.util.concurrent.TimeUnit;
 class BeatsAtAnyNodeTest {
 
     private static final Duration LONG = Duration.ofMinutes(3);
-    private static final Lease LEASE = new Lease(1_000, 8_000);
+    private static final LeaseTerms LEASE = new LeaseTerms(1_000, 8_000);
     private static final Duration BEAT = Duration.ofMillis(250);
     private static final int SERVICES = 12;
 
@@ -73,8 +73,8 @@ class BeatsAtAnyNodeTest {
         return core;
     }
 
-    private static Registry registry(Core node) {
-        return node.services().get(Registry.class);
+    private static ServiceRegistry registry(Core node) {
+        return node.services().get(ServiceRegistry.class);
     }
 
     private static InstanceKey key(int service) {
@@ -83,14 +83,14 @@ class BeatsAtAnyNodeTest {
 
     private static void register(Core node, InstanceKey key) throws Exception {
         CompletableFuture<ChangeOutcome> told = new CompletableFuture<>();
-        Registration registration =
-                new Registration(
+        InstanceRegistration registration =
+                new InstanceRegistration(
                         key,
                         "1",
                         "localhost",
                         "127.0.0.1",
-                        new Instance.Endpoint(8080, true),
-                        new Instance.Endpoint(443, false),
+                        new RegisteredInstance.Endpoint(8080, true),
+                        new RegisteredInstance.Endpoint(443, false),
                         "",
                         "",
                         "",
@@ -98,17 +98,17 @@ class BeatsAtAnyNodeTest {
                         new TreeMap<>(),
                         new TreeMap<>(),
                         new TreeMap<>(),
-                        InstanceStatus.UP,
+                        ServiceInstanceStatus.UP,
                         null,
                         LEASE,
                         0);
-        registry(node).register(registration, Origin.UNKNOWN, told::complete);
+        registry(node).register(registration, ClientOrigin.UNKNOWN, told::complete);
         assertThat(told.get(60, TimeUnit.SECONDS)).isInstanceOf(ChangeOutcome.Done.class);
     }
 
     private void beat(Core at, int from) {
         for (int service = from; service < SERVICES; service++) {
-            assertThat(registry(at).renew(key(service), 0, Origin.UNKNOWN))
+            assertThat(registry(at).renew(key(service), 0, ClientOrigin.UNKNOWN))
                     .as("S%d", service)
                     .isEqualTo(RenewOutcome.RENEWED);
         }

@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
-import io.mainstay.registry.api.Origin;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,25 +48,25 @@ class ThreeNodesTest {
         nodes.close();
     }
 
-    private static Registry registry(Core node) {
-        return node.services().get(Registry.class);
+    private static ServiceRegistry registry(Core node) {
+        return node.services().get(ServiceRegistry.class);
     }
 
     private static void register(Core node, String service) throws Exception {
         CompletableFuture<ChangeOutcome> told = new CompletableFuture<>();
-        registry(node).register(registration(service), Origin.UNKNOWN, told::complete);
+        registry(node).register(registration(service), ClientOrigin.UNKNOWN, told::complete);
         assertThat(told.get(60, TimeUnit.SECONDS)).isInstanceOf(ChangeOutcome.Done.class);
         assertThat(registry(node).view("default").service(service)).isNotNull();
     }
 
-    private static Registration registration(String service) {
-        return new Registration(
+    private static InstanceRegistration registration(String service) {
+        return new InstanceRegistration(
                 new InstanceKey(InstanceKey.DEFAULT_NAMESPACE, service, "1"),
                 "1",
                 "localhost",
                 "127.0.0.1",
-                new Instance.Endpoint(8080, true),
-                new Instance.Endpoint(443, false),
+                new RegisteredInstance.Endpoint(8080, true),
+                new RegisteredInstance.Endpoint(443, false),
                 "",
                 "",
                 "",
@@ -74,9 +74,9 @@ class ThreeNodesTest {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 new TreeMap<>(),
-                InstanceStatus.UP,
+                ServiceInstanceStatus.UP,
                 null,
-                new Lease(60_000, 600_000),
+                new LeaseTerms(60_000, 600_000),
                 0);
     }
 

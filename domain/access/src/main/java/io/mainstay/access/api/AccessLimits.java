@@ -34,22 +34,22 @@ public final class AccessLimits {
     public static final int MAX_TAGS_PER_USER = 16;
 
     /// What [#isAnyName] takes, for messages.
-    public static final String ANY_NAME_RULE = "1 to 255 bytes of UTF-8 without control characters";
+    public static final String RABBIT_NAME_RULE = "1 to 255 bytes of UTF-8 without control characters";
 
-    private static final int MAX_ANY_NAME_BYTES = 255;
+    private static final int MAX_RABBIT_NAME_BYTES = 255;
 
     private AccessLimits() {}
 
     /// True for what a user of RabbitMQ may be called, and for everything that [#isName] takes.
-    public static boolean isAnyName(String name) {
+    public static boolean isValidRabbitName(String name) {
         return !name.isEmpty()
-                && name.length() <= MAX_ANY_NAME_BYTES
-                && name.getBytes(StandardCharsets.UTF_8).length <= MAX_ANY_NAME_BYTES
+                && name.length() <= MAX_RABBIT_NAME_BYTES
+                && name.getBytes(StandardCharsets.UTF_8).length <= MAX_RABBIT_NAME_BYTES
                 && name.chars().noneMatch(Character::isISOControl);
     }
 
     /// True for a user's name or a token's label. A colon is never in it: Basic credentials end the name with one.
-    public static boolean isName(String name) {
+    public static boolean isValidName(String name) {
         return NAME.matcher(name).matches();
     }
 }

@@ -12,10 +12,10 @@ public sealed interface AccessOutcome {
     record NotFound() implements AccessOutcome {}
 
     /// Certainly nothing was changed.
-    record Refused(Reason reason, String why) implements AccessOutcome {}
+    record Rejected(Reason reason, String message) implements AccessOutcome {}
 
     /// It may or may not have happened. The same call again is safe: each names the state that it wants.
-    record Unknown(String why) implements AccessOutcome {}
+    record Unknown(String message) implements AccessOutcome {}
 
     enum Reason {
         /// A name, label, password or namespace breaks [AccessLimits], or an ADMIN was to be bound.

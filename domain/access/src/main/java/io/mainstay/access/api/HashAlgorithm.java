@@ -16,23 +16,23 @@ public enum HashAlgorithm {
 
     public static final int SALT_BYTES = 4;
 
-    private static final Pattern OURS =
+    private static final Pattern ARGON_2_FORMAT =
             Pattern.compile(
                     "\\$argon2id\\$v=19\\$m=19456,t=2,p=1\\$[A-Za-z0-9+/]{22}\\$[A-Za-z0-9+/]{43}");
 
-    private final String word;
+    private final String externalName;
     private final String digest;
     private final int digestBytes;
 
-    HashAlgorithm(String word, String digest, int digestBytes) {
-        this.word = word;
+    HashAlgorithm(String externalName, String digest, int digestBytes) {
+        this.externalName = externalName;
         this.digest = digest;
         this.digestBytes = digestBytes;
     }
 
     /// Its name in definitions.
-    public String word() {
-        return word;
+    public String externalName() {
+        return externalName;
     }
 
     /// The JDK's name of the digest; empty for ours.
@@ -41,9 +41,9 @@ public enum HashAlgorithm {
     }
 
     /// The algorithm of that name, or `null`.
-    public static @Nullable HashAlgorithm of(String word) {
+    public static @Nullable HashAlgorithm of(String externalName) {
         for (HashAlgorithm algorithm : values()) {
-            if (algorithm.word.equals(word)) {
+            if (algorithm.externalName.equals(externalName)) {
                 return algorithm;
             }
         }
@@ -51,9 +51,9 @@ public enum HashAlgorithm {
     }
 
     /// The algorithm whose hashes have this form, for definitions that do not name one; `null` if there is none.
-    public static @Nullable HashAlgorithm guess(String hash) {
+    public static @Nullable HashAlgorithm detect(String hash) {
         for (HashAlgorithm algorithm : values()) {
-            if (algorithm.fits(hash)) {
+            if (algorithm.matchesFormat(hash)) {
                 return algorithm;
             }
         }
@@ -61,9 +61,9 @@ public enum HashAlgorithm {
     }
 
     /// Whether a hash has the form that this algorithm gives it.
-    public boolean fits(String hash) {
+    public boolean matchesFormat(String hash) {
         if (this == ARGON_2) {
-            return OURS.matcher(hash).matches();
+            return ARGON_2_FORMAT.matcher(hash).matches();
         }
         if (hash.length() > 2 * (SALT_BYTES + 64)) {
             return false;

@@ -15,25 +15,25 @@ public record ScramSecret(
         String mechanism, int iterations, byte[] salt, byte[] storedKey, byte[] serverKey) {
 
     /// As RFC 5803 writes it.
-    private static final Pattern FORM =
+    private static final Pattern FORMAT =
             Pattern.compile("(SCRAM-SHA-(?:256|512))\\$(\\d{1,9}):([^$]+)\\$([^:]+):(.+)");
 
     /// `null` if the text is none.
     public static @Nullable ScramSecret parse(String text) {
-        Matcher form = FORM.matcher(text);
-        if (!form.matches()) {
+        Matcher matcher = FORMAT.matcher(text);
+        if (!matcher.matches()) {
             return null;
         }
         Base64.Decoder decoder = Base64.getDecoder();
         return new ScramSecret(
-                form.group(1),
-                Integer.parseInt(form.group(2)),
-                decoder.decode(form.group(3)),
-                decoder.decode(form.group(4)),
-                decoder.decode(form.group(5)));
+                matcher.group(1),
+                Integer.parseInt(matcher.group(2)),
+                decoder.decode(matcher.group(3)),
+                decoder.decode(matcher.group(4)),
+                decoder.decode(matcher.group(5)));
     }
 
-    public String text() {
+    public String encode() {
         Base64.Encoder encoder = Base64.getEncoder();
         return "%s$%d:%s$%s:%s"
                 .formatted(
@@ -46,7 +46,7 @@ public record ScramSecret(
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof ScramSecret secret && text().equals(secret.text());
+        return other instanceof ScramSecret secret && encode().equals(secret.encode());
     }
 
     @Override

@@ -37,7 +37,7 @@ public final class UserTags {
     }
 
     /// The tags that were given, or those of the role.
-    public static List<String> of(Role role, List<String> given) {
-        return given.isEmpty() ? of(role) : given;
+    public static List<String> of(Role role, List<String> explicitTags) {
+        return explicitTags.isEmpty() ? of(role) : explicitTags;
     }
 }

@@ -1,6 +1,6 @@
 package io.mainstay.access.command;
 
-import io.mainstay.access.api.Port;
+import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.Role;
 
 import java.util.List;
@@ -16,9 +16,9 @@ public sealed interface AccessCommand {
 
     /// @param namespaces what the user is bound to, sorted, each once; empty: to nothing
     /// @param passwordHash as in [PutUser]
-    record PutBoundUser(String name, Role role, List<String> namespaces, String passwordHash)
+    record PutRestrictedUser(String name, Role role, List<String> namespaces, String passwordHash)
             implements AccessCommand {
-        public PutBoundUser {
+        public PutRestrictedUser {
             namespaces = List.copyOf(namespaces);
         }
     }
@@ -60,14 +60,14 @@ public sealed interface AccessCommand {
     }
 
     /// Ports that ask for credentials from now on.
-    record ClosePorts(Set<Port> ports) implements AccessCommand {
+    record ClosePorts(Set<AuthPort> ports) implements AccessCommand {
         public ClosePorts {
             ports = Set.copyOf(ports);
         }
     }
 
     /// Ports that let everybody in, whatever users are made later.
-    record OpenPorts(Set<Port> ports) implements AccessCommand {
+    record OpenPorts(Set<AuthPort> ports) implements AccessCommand {
         public OpenPorts {
             ports = Set.copyOf(ports);
         }

@@ -2,7 +2,7 @@ package io.mainstay.access.command;
 
 import io.mainstay.access.command.AccessCommand.ClosePorts;
 import io.mainstay.access.command.AccessCommand.OpenPorts;
-import io.mainstay.access.command.AccessCommand.PutBoundUser;
+import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
 import io.mainstay.access.command.AccessCommand.PutPassword;
@@ -46,66 +46,66 @@ public final class AccessCommandCodec {
             case PutUser put -> {
                 out.write(1);
                 out.write(put.role().number());
-                Fields.text(out, put.name());
-                Fields.text(out, put.passwordHash());
+                AccessFieldCodec.string(out, put.name());
+                AccessFieldCodec.string(out, put.passwordHash());
             }
             case RemoveUser remove -> {
                 out.write(2);
-                Fields.text(out, remove.name());
+                AccessFieldCodec.string(out, remove.name());
             }
             case PutToken put -> {
                 out.write(3);
-                Fields.text(out, put.user());
-                Fields.text(out, put.label());
-                Fields.text(out, put.digest());
+                AccessFieldCodec.string(out, put.user());
+                AccessFieldCodec.string(out, put.label());
+                AccessFieldCodec.string(out, put.digest());
             }
             case RemoveToken remove -> {
                 out.write(4);
-                Fields.text(out, remove.user());
-                Fields.text(out, remove.label());
+                AccessFieldCodec.string(out, remove.user());
+                AccessFieldCodec.string(out, remove.label());
             }
             case PutPassword put -> {
                 out.write(5);
-                Fields.text(out, put.name());
-                Fields.text(out, put.passwordHash());
+                AccessFieldCodec.string(out, put.name());
+                AccessFieldCodec.string(out, put.passwordHash());
             }
-            case PutBoundUser put -> {
+            case PutRestrictedUser put -> {
                 out.write(6);
                 out.write(put.role().number());
-                Fields.text(out, put.name());
-                Fields.texts(out, put.namespaces());
-                Fields.text(out, put.passwordHash());
+                AccessFieldCodec.string(out, put.name());
+                AccessFieldCodec.strings(out, put.namespaces());
+                AccessFieldCodec.string(out, put.passwordHash());
             }
             case PutNamespaces put -> {
                 out.write(7);
-                Fields.text(out, put.name());
-                Fields.texts(out, put.namespaces());
+                AccessFieldCodec.string(out, put.name());
+                AccessFieldCodec.strings(out, put.namespaces());
             }
             case PutTaggedUser put -> {
                 out.write(8);
-                Fields.text(out, put.name());
-                Fields.texts(out, put.tags());
-                Fields.text(out, put.passwordHash());
+                AccessFieldCodec.string(out, put.name());
+                AccessFieldCodec.strings(out, put.tags());
+                AccessFieldCodec.string(out, put.passwordHash());
             }
             case UpgradeHash upgrade -> {
                 out.write(9);
-                Fields.text(out, upgrade.name());
-                Fields.text(out, upgrade.oldHash());
-                Fields.text(out, upgrade.newHash());
+                AccessFieldCodec.string(out, upgrade.name());
+                AccessFieldCodec.string(out, upgrade.oldHash());
+                AccessFieldCodec.string(out, upgrade.newHash());
             }
             case PutMessagingUser put -> {
                 out.write(10);
-                Fields.text(out, put.name());
-                Fields.texts(out, put.tags());
-                Fields.text(out, put.passwordHash());
+                AccessFieldCodec.string(out, put.name());
+                AccessFieldCodec.strings(out, put.tags());
+                AccessFieldCodec.string(out, put.passwordHash());
             }
             case ClosePorts close -> {
                 out.write(11);
-                Fields.ports(out, close.ports());
+                AccessFieldCodec.ports(out, close.ports());
             }
             case OpenPorts open -> {
                 out.write(12);
-                Fields.ports(out, open.ports());
+                AccessFieldCodec.ports(out, open.ports());
             }
         }
         return ByteBuffer.wrap(out.toByteArray());
@@ -117,23 +117,23 @@ public final class AccessCommandCodec {
         int kind = in.get();
         return switch (kind) {
             case 1 -> {
-                var role = Fields.role(in);
-                yield new PutUser(Fields.text(in), role, Fields.text(in));
+                var role = AccessFieldCodec.role(in);
+                yield new PutUser(AccessFieldCodec.string(in), role, AccessFieldCodec.string(in));
             }
-            case 2 -> new RemoveUser(Fields.text(in));
-            case 3 -> new PutToken(Fields.text(in), Fields.text(in), Fields.text(in));
-            case 4 -> new RemoveToken(Fields.text(in), Fields.text(in));
-            case 5 -> new PutPassword(Fields.text(in), Fields.text(in));
+            case 2 -> new RemoveUser(AccessFieldCodec.string(in));
+            case 3 -> new PutToken(AccessFieldCodec.string(in), AccessFieldCodec.string(in), AccessFieldCodec.string(in));
+            case 4 -> new RemoveToken(AccessFieldCodec.string(in), AccessFieldCodec.string(in));
+            case 5 -> new PutPassword(AccessFieldCodec.string(in), AccessFieldCodec.string(in));
             case 6 -> {
-                var role = Fields.role(in);
-                yield new PutBoundUser(Fields.text(in), role, Fields.texts(in), Fields.text(in));
+                var role = AccessFieldCodec.role(in);
+                yield new PutRestrictedUser(AccessFieldCodec.string(in), role, AccessFieldCodec.strings(in), AccessFieldCodec.string(in));
             }
-            case 7 -> new PutNamespaces(Fields.text(in), Fields.texts(in));
-            case 8 -> new PutTaggedUser(Fields.text(in), Fields.texts(in), Fields.text(in));
-            case 9 -> new UpgradeHash(Fields.text(in), Fields.text(in), Fields.text(in));
-            case 10 -> new PutMessagingUser(Fields.text(in), Fields.texts(in), Fields.text(in));
-            case 11 -> new ClosePorts(Fields.ports(in));
-            case 12 -> new OpenPorts(Fields.ports(in));
+            case 7 -> new PutNamespaces(AccessFieldCodec.string(in), AccessFieldCodec.strings(in));
+            case 8 -> new PutTaggedUser(AccessFieldCodec.string(in), AccessFieldCodec.strings(in), AccessFieldCodec.string(in));
+            case 9 -> new UpgradeHash(AccessFieldCodec.string(in), AccessFieldCodec.string(in), AccessFieldCodec.string(in));
+            case 10 -> new PutMessagingUser(AccessFieldCodec.string(in), AccessFieldCodec.strings(in), AccessFieldCodec.string(in));
+            case 11 -> new ClosePorts(AccessFieldCodec.ports(in));
+            case 12 -> new OpenPorts(AccessFieldCodec.ports(in));
             default -> throw new Check.InvariantViolation("access command of kind " + kind);
         };
     }

@@ -1,6 +1,6 @@
 package io.mainstay.access.service;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -40,7 +40,7 @@ public final class AccessDomain implements Domain {
     public void start(RaftGroups groups) {
         context.services()
                 .register(
-                        Access.class,
+                        AccessControl.class,
                         AccessService.open(context.platform(), groups.meta(), machine));
     }
 

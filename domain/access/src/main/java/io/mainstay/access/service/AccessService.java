@@ -1,19 +1,19 @@
 package io.mainstay.access.service;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AccessOutcome.Reason;
-import io.mainstay.access.api.AccessOutcome.Refused;
+import io.mainstay.access.api.AccessOutcome.Rejected;
 import io.mainstay.access.api.HashAlgorithm;
-import io.mainstay.access.api.Port;
-import io.mainstay.access.api.Ports;
-import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.PortAuthPolicy;
+import io.mainstay.access.api.AuthenticatedUser;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.ScramSecret;
-import io.mainstay.access.api.User;
+import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.UserSecret;
-import io.mainstay.access.api.Verification;
+import io.mainstay.access.api.VerificationResult;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommandCodec;
 import io.mainstay.access.state.AccessMachine;
@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// [Access] over the machine in `meta`.
-public final class AccessService implements Access {
+public final class AccessService implements AccessControl {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessService.class);
     private static final int TOKEN_BYTES = 32;
@@ -54,41 +54,41 @@ public final class AccessService implements Access {
 
     private final AccessMachine machine;
     private final CommandBatcher<AccessOutcome> commands;
-    private final HashWork work;
-    private final VerifiedPasswords verified = new VerifiedPasswords();
+    private final PasswordHashExecutor hashExecutor;
+    private final VerifiedPasswordCache passwordCache = new VerifiedPasswordCache();
 
     /// Checked for a user that is not there, so that the time of an answer does not tell who is.
-    private volatile @Nullable String nobodysHash;
+    private volatile @Nullable String dummyHash;
 
-    private AccessService(AccessMachine machine, RaftGroup meta, HashWork work) {
+    private AccessService(AccessMachine machine, RaftGroup meta, PasswordHashExecutor hashExecutor) {
         this.machine = machine;
         this.commands =
-                new CommandBatcher<>(meta, MachineId.ACCESS, MAX_PENDING_BYTES, new NoReply());
-        this.work = work;
+                new CommandBatcher<>(meta, MachineId.ACCESS, MAX_PENDING_BYTES, new FailureMapper());
+        this.hashExecutor = hashExecutor;
     }
 
     /// @param meta the group that runs `machine`
     public static AccessService open(Platform platform, RaftGroup meta, AccessMachine machine) {
-        return new AccessService(machine, meta, new HashWork(platform.threads()));
+        return new AccessService(machine, meta, new PasswordHashExecutor(platform.threads()));
     }
 
     @Override
-    public boolean required() {
+    public boolean isAuthRequired() {
         return !machine.view().users().isEmpty();
     }
 
     @Override
-    public Ports ports() {
+    public PortAuthPolicy portPolicy() {
         return machine.view().ports();
     }
 
     @Override
-    public void closePorts(Collection<Port> ports, Consumer<AccessOutcome> done) {
+    public void closePorts(Collection<AuthPort> ports, Consumer<AccessOutcome> done) {
         propose(new AccessCommand.ClosePorts(Set.copyOf(ports)), done);
     }
 
     @Override
-    public void openPorts(Collection<Port> ports, Consumer<AccessOutcome> done) {
+    public void openPorts(Collection<AuthPort> ports, Consumer<AccessOutcome> done) {
         propose(new AccessCommand.OpenPorts(Set.copyOf(ports)), done);
     }
 
@@ -103,51 +103,51 @@ public final class AccessService implements Access {
     }
 
     @Override
-    public Verification knownPassword(String name, String password) {
+    public VerificationResult checkCachedPassword(String name, String password) {
         if (!isCheckable(name, password)) {
-            return new Verification.Denied();
+            return new VerificationResult.Denied();
         }
         UserRecord user = machine.view().users().get(name);
-        return user != null && verified.known(name, password, user.passwordHash())
+        return user != null && passwordCache.contains(name, password, user.passwordHash())
                 ? granted(user)
-                : new Verification.Unsure();
+                : new VerificationResult.NotCached();
     }
 
     @Override
-    public void checkPassword(String name, String password, Consumer<Verification> done) {
+    public void checkPassword(String name, String password, Consumer<VerificationResult> done) {
         if (!isCheckable(name, password)) {
-            done.accept(new Verification.Denied());
-        } else if (!work.submit(() -> done.accept(check(name, password)))) {
-            done.accept(new Verification.Unavailable());
+            done.accept(new VerificationResult.Denied());
+        } else if (!hashExecutor.submit(() -> done.accept(verifyPassword(name, password)))) {
+            done.accept(new VerificationResult.Unavailable());
         }
     }
 
-    private Verification check(String name, String password) {
+    private VerificationResult verifyPassword(String name, String password) {
         // Many requests of one client may have waited for the first of them.
-        if (knownPassword(name, password) instanceof Verification.Granted known) {
+        if (checkCachedPassword(name, password) instanceof VerificationResult.Granted known) {
             return known;
         }
         UserRecord user = machine.view().users().get(name);
         boolean matches =
-                PasswordHash.matches(password, user == null ? nobodysHash() : user.passwordHash());
+                PasswordHasher.matches(password, user == null ? dummyHash() : user.passwordHash());
         if (user == null || !matches) {
-            return new Verification.Denied();
+            return new VerificationResult.Denied();
         }
-        verified.remember(name, password, user.passwordHash());
-        if (!PasswordHash.isOurs(user.passwordHash())) {
-            upgrade(user, password);
+        passwordCache.put(name, password, user.passwordHash());
+        if (!PasswordHasher.isArgon2(user.passwordHash())) {
+            upgradeHash(user, password);
         }
         return granted(user);
     }
 
     /// A hash that came from RabbitMQ is one round of a fast digest: it is replaced as soon as the password is known.
-    private void upgrade(UserRecord user, String password) {
+    private void upgradeHash(UserRecord user, String password) {
         propose(
                 new AccessCommand.UpgradeHash(
                         user.name(),
                         user.passwordHash(),
-                        ScramKeys.with(
-                                PasswordHash.of(password), ScramKeys.of(user.passwordHash()))),
+                        StoredScramSecrets.append(
+                                PasswordHasher.hash(password), StoredScramSecrets.parse(user.passwordHash()))),
                 outcome -> {
                     if (!(outcome instanceof AccessOutcome.Done)) {
                         LOG.debug("The hash of {} stays as it is: {}", user.name(), outcome);
@@ -156,43 +156,43 @@ public final class AccessService implements Access {
     }
 
     private static boolean isCheckable(String name, String password) {
-        return AccessLimits.isAnyName(name)
+        return AccessLimits.isValidRabbitName(name)
                 && !password.isEmpty()
                 && password.length() <= AccessLimits.MAX_PASSWORD_LENGTH;
     }
 
-    private String nobodysHash() {
-        String hash = nobodysHash;
+    private String dummyHash() {
+        String hash = dummyHash;
         if (hash == null) {
-            hash = PasswordHash.of(newToken());
-            nobodysHash = hash;
+            hash = PasswordHasher.hash(newToken());
+            dummyHash = hash;
         }
         return hash;
     }
 
-    private static Verification granted(UserRecord user) {
-        return new Verification.Granted(user.principal());
+    private static VerificationResult granted(UserRecord user) {
+        return new VerificationResult.Granted(user.principal());
     }
 
     @Override
-    public Verification token(String token) {
-        Principal principal = machine.view().tokens().get(Tokens.digest(token));
-        return principal == null ? new Verification.Denied() : new Verification.Granted(principal);
+    public VerificationResult checkToken(String token) {
+        AuthenticatedUser principal = machine.view().tokens().get(TokenHasher.digest(token));
+        return principal == null ? new VerificationResult.Denied() : new VerificationResult.Granted(principal);
     }
 
     @Override
-    public List<User> users() {
-        return machine.view().users().values().stream().map(AccessView::visible).toList();
+    public List<UserInfo> users() {
+        return machine.view().users().values().stream().map(AccessView::toUserInfo).toList();
     }
 
     @Override
-    public Optional<User> user(String name) {
-        return Optional.ofNullable(machine.view().users().get(name)).map(AccessView::visible);
+    public Optional<UserInfo> user(String name) {
+        return Optional.ofNullable(machine.view().users().get(name)).map(AccessView::toUserInfo);
     }
 
     @Override
     public void putUser(String name, Role role, String password, Consumer<AccessOutcome> done) {
-        withHash(name, password, done, hash -> new AccessCommand.PutUser(name, role, hash));
+        proposeWithPassword(name, password, done, hash -> new AccessCommand.PutUser(name, role, hash));
     }
 
     @Override
@@ -202,22 +202,22 @@ public final class AccessService implements Access {
             List<String> namespaces,
             String password,
             Consumer<AccessOutcome> done) {
-        if (areNamespaces(namespaces, done)) {
+        if (validateNamespaces(namespaces, done)) {
             List<String> sorted = sorted(namespaces);
-            withHash(
+            proposeWithPassword(
                     name,
                     password,
                     done,
-                    hash -> new AccessCommand.PutBoundUser(name, role, sorted, hash));
+                    hash -> new AccessCommand.PutRestrictedUser(name, role, sorted, hash));
         }
     }
 
     @Override
     public void changePassword(String name, String password, Consumer<AccessOutcome> done) {
-        withHash(name, password, done, hash -> new AccessCommand.PutPassword(name, hash));
+        proposeWithPassword(name, password, done, hash -> new AccessCommand.PutPassword(name, hash));
     }
 
-    private void withHash(
+    private void proposeWithPassword(
             String name,
             String password,
             Consumer<AccessOutcome> done,
@@ -226,31 +226,31 @@ public final class AccessService implements Access {
         if (length < AccessLimits.MIN_PASSWORD_LENGTH
                 || length > AccessLimits.MAX_PASSWORD_LENGTH) {
             done.accept(
-                    new Refused(
+                    new Rejected(
                             Reason.INVALID,
                             "a password has %d to %d characters, not %d"
                                     .formatted(
                                             AccessLimits.MIN_PASSWORD_LENGTH,
                                             AccessLimits.MAX_PASSWORD_LENGTH,
                                             length)));
-        } else if (user(name).isPresent() || isName(name, done)) {
-            hashing(done, () -> propose(command.apply(hashFor(name, password)), done));
+        } else if (user(name).isPresent() || validateName(name, done)) {
+            submitHashing(done, () -> propose(command.apply(hashFor(name, password)), done));
         }
     }
 
     /// With new secrets of SCRAM for who had some.
     private String hashFor(String name, String password) {
         UserRecord user = machine.view().users().get(name);
-        String hash = PasswordHash.of(password);
+        String hash = PasswordHasher.hash(password);
         return user == null
                 ? hash
-                : ScramKeys.with(hash, ScramKeys.renewed(user.passwordHash(), password));
+                : StoredScramSecrets.append(hash, StoredScramSecrets.regenerate(user.passwordHash(), password));
     }
 
     @Override
-    public List<ScramSecret> scram(String name) {
+    public List<ScramSecret> scramSecrets(String name) {
         UserRecord user = machine.view().users().get(name);
-        return user == null ? List.of() : ScramKeys.of(user.passwordHash());
+        return user == null ? List.of() : StoredScramSecrets.parse(user.passwordHash());
     }
 
     @Override
@@ -267,16 +267,16 @@ public final class AccessService implements Access {
         String old = user.passwordHash();
         List<ScramSecret> secrets =
                 Stream.concat(
-                                ScramKeys.of(old).stream()
-                                        .filter(one -> !one.mechanism().equals(mechanism)),
+                                StoredScramSecrets.parse(old).stream()
+                                        .filter(existing -> !existing.mechanism().equals(mechanism)),
                                 Stream.ofNullable(secret))
                         .toList();
-        propose(new AccessCommand.UpgradeHash(name, old, ScramKeys.with(old, secrets)), done);
+        propose(new AccessCommand.UpgradeHash(name, old, StoredScramSecrets.append(old, secrets)), done);
     }
 
     @Override
     public void changeRole(String name, Role role, Consumer<AccessOutcome> done) {
-        if (isAnyName(name, done)) {
+        if (validateRabbitName(name, done)) {
             propose(new AccessCommand.PutUser(name, role, ""), done);
         }
     }
@@ -284,15 +284,15 @@ public final class AccessService implements Access {
     @Override
     public void changeRole(
             String name, Role role, List<String> namespaces, Consumer<AccessOutcome> done) {
-        if (isAnyName(name, done) && areNamespaces(namespaces, done)) {
-            propose(new AccessCommand.PutBoundUser(name, role, sorted(namespaces), ""), done);
+        if (validateRabbitName(name, done) && validateNamespaces(namespaces, done)) {
+            propose(new AccessCommand.PutRestrictedUser(name, role, sorted(namespaces), ""), done);
         }
     }
 
     @Override
     public void changeNamespaces(
             String name, List<String> namespaces, Consumer<AccessOutcome> done) {
-        if (isAnyName(name, done) && areNamespaces(namespaces, done)) {
+        if (validateRabbitName(name, done) && validateNamespaces(namespaces, done)) {
             propose(new AccessCommand.PutNamespaces(name, sorted(namespaces)), done);
         }
     }
@@ -301,10 +301,10 @@ public final class AccessService implements Access {
         return namespaces.stream().sorted().distinct().toList();
     }
 
-    private static boolean areNamespaces(List<String> namespaces, Consumer<AccessOutcome> done) {
+    private static boolean validateNamespaces(List<String> namespaces, Consumer<AccessOutcome> done) {
         if (namespaces.size() > AccessLimits.MAX_NAMESPACES_PER_USER) {
             done.accept(
-                    new Refused(
+                    new Rejected(
                             Reason.INVALID,
                             "a user is bound to at most %d namespaces, not %d"
                                     .formatted(
@@ -312,65 +312,65 @@ public final class AccessService implements Access {
                                             namespaces.size())));
             return false;
         }
-        boolean good = namespaces.stream().allMatch(NamespaceName::isValid);
-        if (!good) {
-            done.accept(new Refused(Reason.INVALID, "a namespace has " + NamespaceName.RULE));
+        boolean valid = namespaces.stream().allMatch(NamespaceName::isValid);
+        if (!valid) {
+            done.accept(new Rejected(Reason.INVALID, "a namespace has " + NamespaceName.RULE));
         }
-        return good;
+        return valid;
     }
 
     @Override
     public void putTaggedUser(
             String name, List<String> tags, UserSecret secret, Consumer<AccessOutcome> done) {
         List<String> distinct = tags.stream().distinct().toList();
-        if (!isAnyName(name, done)) {
+        if (!validateRabbitName(name, done)) {
             return;
         }
         if (distinct.size() > AccessLimits.MAX_TAGS_PER_USER
-                || !distinct.stream().allMatch(AccessLimits::isAnyName)) {
+                || !distinct.stream().allMatch(AccessLimits::isValidRabbitName)) {
             done.accept(
-                    new Refused(
+                    new Rejected(
                             Reason.INVALID,
                             "a user has at most %d tags of %s"
                                     .formatted(
                                             AccessLimits.MAX_TAGS_PER_USER,
-                                            AccessLimits.ANY_NAME_RULE)));
+                                            AccessLimits.RABBIT_NAME_RULE)));
             return;
         }
         switch (secret) {
-            case UserSecret.None none -> putTagged(name, distinct, PasswordHash.NONE, done);
-            case UserSecret.Hashed(String word, String hash) -> {
-                HashAlgorithm algorithm = HashAlgorithm.of(word);
-                if (algorithm == null || !algorithm.fits(hash)) {
-                    done.accept(new Refused(Reason.INVALID, noHash(word, algorithm)));
+            case UserSecret.None none -> putTagged(name, distinct, PasswordHasher.NONE, done);
+            case UserSecret.Hashed(String algorithmName, String hash) -> {
+                HashAlgorithm algorithm = HashAlgorithm.of(algorithmName);
+                if (algorithm == null || !algorithm.matchesFormat(hash)) {
+                    done.accept(new Rejected(Reason.INVALID, invalidHashMessage(algorithmName, algorithm)));
                 } else {
-                    putTagged(name, distinct, PasswordHash.kept(algorithm, hash), done);
+                    putTagged(name, distinct, PasswordHasher.toStored(algorithm, hash), done);
                 }
             }
             case UserSecret.Password(String text) -> {
                 if (text.isEmpty() || text.length() > AccessLimits.MAX_PASSWORD_LENGTH) {
                     done.accept(
-                            new Refused(
+                            new Rejected(
                                     Reason.INVALID,
                                     "a password has 1 to %d characters, not %d"
                                             .formatted(
                                                     AccessLimits.MAX_PASSWORD_LENGTH,
                                                     text.length())));
                 } else {
-                    hashing(done, () -> putTagged(name, distinct, PasswordHash.of(text), done));
+                    submitHashing(done, () -> putTagged(name, distinct, PasswordHasher.hash(text), done));
                 }
             }
         }
     }
 
-    private static String noHash(String word, @Nullable HashAlgorithm algorithm) {
+    private static String invalidHashMessage(String algorithmName, @Nullable HashAlgorithm algorithm) {
         String known =
                 Arrays.stream(HashAlgorithm.values())
-                        .map(HashAlgorithm::word)
+                        .map(HashAlgorithm::externalName)
                         .collect(Collectors.joining(", "));
         return algorithm == null
-                ? "the hashing algorithm is '" + word + "', allowed: " + known
-                : "the password hash is none of " + word;
+                ? "the hashing algorithm is '" + algorithmName + "', allowed: " + known
+                : "the password hash is none of " + algorithmName;
     }
 
     private void putTagged(
@@ -378,35 +378,35 @@ public final class AccessService implements Access {
         propose(new AccessCommand.PutMessagingUser(name, tags, hash), done);
     }
 
-    private void hashing(Consumer<AccessOutcome> done, Runnable hashAndPropose) {
-        if (!work.submit(hashAndPropose)) {
-            done.accept(new Refused(Reason.UNAVAILABLE, "too many passwords wait to be hashed"));
+    private void submitHashing(Consumer<AccessOutcome> done, Runnable hashAndPropose) {
+        if (!hashExecutor.submit(hashAndPropose)) {
+            done.accept(new Rejected(Reason.UNAVAILABLE, "too many passwords wait to be hashed"));
         }
     }
 
     @Override
-    public Optional<UserSecret.Hashed> hash(String name) {
+    public Optional<UserSecret.Hashed> passwordHash(String name) {
         return Optional.ofNullable(machine.view().users().get(name))
-                .flatMap(user -> PasswordHash.shown(user.passwordHash()));
+                .flatMap(user -> PasswordHasher.toExported(user.passwordHash()));
     }
 
     @Override
     public void removeUser(String name, Consumer<AccessOutcome> done) {
-        if (isAnyName(name, done)) {
+        if (validateRabbitName(name, done)) {
             propose(new AccessCommand.RemoveUser(name), done);
         }
     }
 
     @Override
     public void putToken(String user, String label, String token, Consumer<AccessOutcome> done) {
-        if (isAnyName(user, done) && isName(label, done)) {
-            propose(new AccessCommand.PutToken(user, label, Tokens.digest(token)), done);
+        if (validateRabbitName(user, done) && validateName(label, done)) {
+            propose(new AccessCommand.PutToken(user, label, TokenHasher.digest(token)), done);
         }
     }
 
     @Override
     public void removeToken(String user, String label, Consumer<AccessOutcome> done) {
-        if (isAnyName(user, done) && isName(label, done)) {
+        if (validateRabbitName(user, done) && validateName(label, done)) {
             propose(new AccessCommand.RemoveToken(user, label), done);
         }
     }
@@ -421,27 +421,27 @@ public final class AccessService implements Access {
         return Secrets.text(PASSWORD_BYTES);
     }
 
-    private static boolean isName(String name, Consumer<AccessOutcome> done) {
-        boolean good = AccessLimits.isName(name);
-        if (!good) {
-            done.accept(new Refused(Reason.INVALID, "a name has " + AccessLimits.NAME_RULE));
+    private static boolean validateName(String name, Consumer<AccessOutcome> done) {
+        boolean valid = AccessLimits.isValidName(name);
+        if (!valid) {
+            done.accept(new Rejected(Reason.INVALID, "a name has " + AccessLimits.NAME_RULE));
         }
-        return good;
+        return valid;
     }
 
-    private static boolean isAnyName(String name, Consumer<AccessOutcome> done) {
-        boolean good = AccessLimits.isAnyName(name);
-        if (!good) {
-            done.accept(new Refused(Reason.INVALID, "a name has " + AccessLimits.ANY_NAME_RULE));
+    private static boolean validateRabbitName(String name, Consumer<AccessOutcome> done) {
+        boolean valid = AccessLimits.isValidRabbitName(name);
+        if (!valid) {
+            done.accept(new Rejected(Reason.INVALID, "a name has " + AccessLimits.RABBIT_NAME_RULE));
         }
-        return good;
+        return valid;
     }
 
     private void propose(AccessCommand command, Consumer<AccessOutcome> done) {
-        boolean freeing =
+        boolean freesSpace =
                 switch (command) {
                     case AccessCommand.PutUser put -> false;
-                    case AccessCommand.PutBoundUser put -> false;
+                    case AccessCommand.PutRestrictedUser put -> false;
                     case AccessCommand.PutNamespaces put -> false;
                     case AccessCommand.PutPassword put -> false;
                     case AccessCommand.PutToken put -> false;
@@ -454,14 +454,14 @@ public final class AccessService implements Access {
                     case AccessCommand.RemoveToken remove -> true;
                 };
         commands.submit(
-                AccessCommandCodec.VERSION, AccessCommandCodec.encode(command), freeing, done);
+                AccessCommandCodec.VERSION, AccessCommandCodec.encode(command), freesSpace, done);
     }
 
-    private static final class NoReply implements FailureReplyFactory<AccessOutcome> {
+    private static final class FailureMapper implements FailureReplyFactory<AccessOutcome> {
 
         @Override
         public AccessOutcome rejected(ProposalOutcome.Rejected refused) {
-            return new Refused(Reason.UNAVAILABLE, refused.reason() + ": " + refused.message());
+            return new Rejected(Reason.UNAVAILABLE, refused.reason() + ": " + refused.message());
         }
 
         @Override

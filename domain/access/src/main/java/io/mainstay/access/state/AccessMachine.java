@@ -5,14 +5,14 @@ import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AccessOutcome.Done;
 import io.mainstay.access.api.AccessOutcome.NotFound;
 import io.mainstay.access.api.AccessOutcome.Reason;
-import io.mainstay.access.api.AccessOutcome.Refused;
-import io.mainstay.access.api.Ports;
+import io.mainstay.access.api.AccessOutcome.Rejected;
+import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommand.ClosePorts;
 import io.mainstay.access.command.AccessCommand.OpenPorts;
-import io.mainstay.access.command.AccessCommand.PutBoundUser;
+import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
 import io.mainstay.access.command.AccessCommand.PutPassword;
@@ -42,7 +42,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class AccessMachine implements StateMachine<AccessCommand, AccessOutcome> {
 
     private final TreeMap<String, UserRecord> users = new TreeMap<>();
-    private Ports ports = Ports.OPEN;
+    private PortAuthPolicy ports = PortAuthPolicy.OPEN;
     private long revision;
     private boolean changed;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -69,9 +69,9 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                 switch (command) {
                     case PutUser put ->
                             putUser(offset, timeMs, put, namespacesAfter(put.name(), put.role()));
-                    case PutBoundUser put ->
+                    case PutRestrictedUser put ->
                             put.role() == Role.ADMIN && !put.namespaces().isEmpty()
-                                    ? adminBound(put.name())
+                                    ? rejectRestrictedAdmin(put.name())
                                     : putUser(
                                             offset,
                                             timeMs,
@@ -81,26 +81,26 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                     case PutPassword put -> putPassword(offset, timeMs, put);
                     case PutTaggedUser put -> {
                         boolean isNew = !users.containsKey(put.name());
-                        AccessOutcome made =
+                        AccessOutcome result =
                                 putTagged(
                                         offset,
                                         timeMs,
                                         new PutMessagingUser(
                                                 put.name(), put.tags(), put.passwordHash()));
-                        if (isNew && made instanceof Done) {
-                            ports = ports.closedAll();
+                        if (isNew && result instanceof Done) {
+                            ports = ports.closeAll();
                         }
-                        yield made;
+                        yield result;
                     }
                     case PutMessagingUser put -> putTagged(offset, timeMs, put);
                     case ClosePorts close ->
                             users.isEmpty()
-                                    ? new Refused(
+                                    ? new Rejected(
                                             Reason.INVALID,
                                             "there are no users who could come in then; make one first")
                                     : putPorts(offset, ports.close(close.ports()));
                     case OpenPorts open -> putPorts(offset, ports.open(open.ports()));
-                    case UpgradeHash upgrade -> upgrade(offset, upgrade);
+                    case UpgradeHash upgrade -> upgradeHash(offset, upgrade);
                     case RemoveUser remove -> removeUser(offset, remove);
                     case PutToken put -> putToken(offset, put);
                     case RemoveToken remove -> removeToken(offset, remove);
@@ -108,9 +108,9 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return Applied.of(outcome);
     }
 
-    private AccessOutcome putPorts(long offset, Ports wanted) {
-        ports = wanted;
-        return done(offset);
+    private AccessOutcome putPorts(long offset, PortAuthPolicy newPorts) {
+        ports = newPorts;
+        return recordChange(offset);
     }
 
     /// An admin is never bound: becoming one ends it, so that the way back in (`user init --reset`) is always open.
@@ -119,8 +119,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return old == null || role == Role.ADMIN ? List.of() : old.namespaces();
     }
 
-    private static Refused adminBound(String name) {
-        return new Refused(
+    private static Rejected rejectRestrictedAdmin(String name) {
+        return new Rejected(
                 Reason.INVALID,
                 name + " is to be an ADMIN, who is in every namespace; others can be bound");
     }
@@ -131,7 +131,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
             return new NotFound();
         }
         if (old.role() == Role.ADMIN && !put.namespaces().isEmpty()) {
-            return adminBound(put.name());
+            return rejectRestrictedAdmin(put.name());
         }
         users.put(
                 put.name(),
@@ -144,7 +144,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                         old.tokens(),
                         old.createdMs(),
                         timeMs));
-        return done(offset);
+        return recordChange(offset);
     }
 
     /// Tags that no longer amount to the role go.
@@ -152,11 +152,11 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         UserRecord old = users.get(put.name());
         List<String> tags =
                 old == null || old.role() != put.role() ? List.<String>of() : old.tags();
-        AccessOutcome made = putUser(offset, timeMs, put, namespaces, tags);
-        if (old == null && put.role() != Role.CLIENT && made instanceof Done) {
-            ports = ports.closedAll();
+        AccessOutcome result = putUser(offset, timeMs, put, namespaces, tags);
+        if (old == null && put.role() != Role.CLIENT && result instanceof Done) {
+            ports = ports.closeAll();
         }
-        return made;
+        return result;
     }
 
     private AccessOutcome putUser(
@@ -166,11 +166,11 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
             return new NotFound();
         }
         if (old == null && users.size() >= AccessLimits.MAX_USERS) {
-            return new Refused(
+            return new Rejected(
                     Reason.LIMIT, "there are " + users.size() + " users, the most there may be");
         }
-        if (put.role() != Role.ADMIN && !hasAdminBeside(put.name())) {
-            return new Refused(
+        if (put.role() != Role.ADMIN && !hasOtherAdmin(put.name())) {
+            return new Rejected(
                     Reason.LAST_ADMIN, "one user at least must be an admin; make that one first");
         }
         String hash = put.passwordHash();
@@ -195,7 +195,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                                 old.tokens(),
                                 old.createdMs(),
                                 timeMs));
-        return done(offset);
+        return recordChange(offset);
     }
 
     /// The role follows the tags, but somebody whose role already amounts to them keeps what they are.
@@ -217,7 +217,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                 tags);
     }
 
-    private AccessOutcome upgrade(long offset, UpgradeHash upgrade) {
+    private AccessOutcome upgradeHash(long offset, UpgradeHash upgrade) {
         UserRecord old = users.get(upgrade.name());
         if (old == null || !old.passwordHash().equals(upgrade.oldHash())) {
             return new NotFound();
@@ -233,7 +233,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                         old.tokens(),
                         old.createdMs(),
                         old.changedMs()));
-        return done(offset);
+        return recordChange(offset);
     }
 
     private AccessOutcome putPassword(long offset, long timeMs, PutPassword put) {
@@ -252,7 +252,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                         old.tokens(),
                         old.createdMs(),
                         timeMs));
-        return done(offset);
+        return recordChange(offset);
     }
 
     private AccessOutcome removeUser(long offset, RemoveUser remove) {
@@ -260,15 +260,15 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         if (old == null) {
             return new NotFound();
         }
-        if (users.size() > 1 && !hasAdminBeside(remove.name())) {
-            return new Refused(
+        if (users.size() > 1 && !hasOtherAdmin(remove.name())) {
+            return new Rejected(
                     Reason.LAST_ADMIN, remove.name() + " is the last admin of those who remain");
         }
         users.remove(remove.name());
         if (users.isEmpty()) {
             ports = ports.withoutUsers();
         }
-        return done(offset);
+        return recordChange(offset);
     }
 
     private AccessOutcome putToken(long offset, PutToken put) {
@@ -279,12 +279,12 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         SortedMap<String, String> tokens = new TreeMap<>(user.tokens());
         tokens.put(put.label(), put.digest());
         if (tokens.size() > AccessLimits.MAX_TOKENS_PER_USER) {
-            return new Refused(
+            return new Rejected(
                     Reason.LIMIT,
                     put.user() + " has " + user.tokens().size() + " tokens, the most there may be");
         }
-        users.put(put.user(), user.with(tokens));
-        return done(offset);
+        users.put(put.user(), user.withTokens(tokens));
+        return recordChange(offset);
     }
 
     private AccessOutcome removeToken(long offset, RemoveToken remove) {
@@ -294,16 +294,16 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         }
         SortedMap<String, String> tokens = new TreeMap<>(user.tokens());
         tokens.remove(remove.label());
-        users.put(remove.user(), user.with(tokens));
-        return done(offset);
+        users.put(remove.user(), user.withTokens(tokens));
+        return recordChange(offset);
     }
 
-    private boolean hasAdminBeside(String name) {
+    private boolean hasOtherAdmin(String name) {
         return users.values().stream()
                 .anyMatch(user -> user.role() == Role.ADMIN && !user.name().equals(name));
     }
 
-    private AccessOutcome done(long offset) {
+    private AccessOutcome recordChange(long offset) {
         revision = offset;
         changed = true;
         return new Done(offset);
@@ -320,28 +320,28 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
 
     @Override
     public void snapshot(SnapshotSink sink) {
-        sink.write(ByteBuffer.wrap(UserSnapshot.encode(revision, users, ports)));
+        sink.write(ByteBuffer.wrap(AccessSnapshotCodec.encode(revision, users, ports)));
     }
 
     @Override
     public void restore(int version, ByteBuffer section) {
         users.clear();
-        UserSnapshot.Rest rest = UserSnapshot.decode(version, section, users);
-        revision = rest.revision();
-        ports = rest.ports();
+        AccessSnapshotCodec.Metadata metadata = AccessSnapshotCodec.decode(version, section, users);
+        revision = metadata.revision();
+        ports = metadata.ports();
         changed = true;
     }
 
     @Override
     public int snapshotVersion() {
-        return UserSnapshot.VERSION;
+        return AccessSnapshotCodec.VERSION;
     }
 
     /// FNV-1a of the snapshot.
     @Override
     public long digest() {
         long digest = 0xcbf29ce484222325L;
-        for (byte b : UserSnapshot.encode(revision, users, ports)) {
+        for (byte b : AccessSnapshotCodec.encode(revision, users, ports)) {
             digest = (digest ^ (b & 0xff)) * 0x100000001b3L;
         }
         return digest;

@@ -1,8 +1,8 @@
 package io.mainstay.access.view;
 
-import io.mainstay.access.api.Ports;
-import io.mainstay.access.api.Principal;
-import io.mainstay.access.api.User;
+import io.mainstay.access.api.PortAuthPolicy;
+import io.mainstay.access.api.AuthenticatedUser;
+import io.mainstay.access.api.UserInfo;
 
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,15 +20,15 @@ import java.util.TreeMap;
 public record AccessView(
         long revision,
         SortedMap<String, UserRecord> users,
-        Ports ports,
-        Map<String, Principal> tokens) {
+        PortAuthPolicy ports,
+        Map<String, AuthenticatedUser> tokens) {
 
-    public static final AccessView EMPTY = of(0, new TreeMap<>(), Ports.OPEN);
+    public static final AccessView EMPTY = of(0, new TreeMap<>(), PortAuthPolicy.OPEN);
 
-    public static AccessView of(long revision, SortedMap<String, UserRecord> users, Ports ports) {
-        Map<String, Principal> tokens = new HashMap<>();
+    public static AccessView of(long revision, SortedMap<String, UserRecord> users, PortAuthPolicy ports) {
+        Map<String, AuthenticatedUser> tokens = new HashMap<>();
         for (UserRecord user : users.values()) {
-            Principal principal = user.principal();
+            AuthenticatedUser principal = user.principal();
             user.tokens().values().forEach(digest -> tokens.put(digest, principal));
         }
         return new AccessView(
@@ -39,8 +39,8 @@ public record AccessView(
     }
 
     /// What others may see of a user.
-    public static User visible(UserRecord user) {
-        return new User(
+    public static UserInfo toUserInfo(UserRecord user) {
+        return new UserInfo(
                 user.name(),
                 user.role(),
                 user.namespaces(),

@@ -1,6 +1,6 @@
 package io.mainstay.access.view;
 
-import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.AuthenticatedUser;
 import io.mainstay.access.api.Role;
 
 import java.util.Collections;
@@ -31,14 +31,14 @@ public record UserRecord(
     }
 
     /// The same user with other tokens.
-    public UserRecord with(SortedMap<String, String> changedTokens) {
+    public UserRecord withTokens(SortedMap<String, String> changedTokens) {
         return new UserRecord(
                 name, role, namespaces, tags, passwordHash, changedTokens, createdMs, changedMs);
     }
 
     /// Who this is for heads.
-    public Principal principal() {
-        return new Principal(name, role, namespaces, tags);
+    public AuthenticatedUser principal() {
+        return new AuthenticatedUser(name, role, namespaces, tags);
     }
 
     /// Never the hash.

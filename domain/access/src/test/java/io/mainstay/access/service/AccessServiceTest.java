@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mainstay.access.api.AccessOutcome;
-import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.AuthenticatedUser;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserSecret;
-import io.mainstay.access.api.Verification;
+import io.mainstay.access.api.VerificationResult;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
@@ -60,64 +60,64 @@ class AccessServiceTest {
         journal.close();
     }
 
-    private static <T> T ask(Consumer<Consumer<T>> call) throws Exception {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        call.accept(answer::complete);
-        return answer.get(60, TimeUnit.SECONDS);
+    private static <T> T awaitResult(Consumer<Consumer<T>> call) throws Exception {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        call.accept(response::complete);
+        return response.get(60, TimeUnit.SECONDS);
     }
 
     private AccessOutcome put(String name, Role role, String password) throws Exception {
-        return ask(done -> access.putUser(name, role, password, done));
+        return awaitResult(done -> access.putUser(name, role, password, done));
     }
 
-    private Verification check(String name, String password) throws Exception {
-        return ask(done -> access.checkPassword(name, password, done));
+    private VerificationResult check(String name, String password) throws Exception {
+        return awaitResult(done -> access.checkPassword(name, password, done));
     }
 
     @Test
-    void aPasswordIsHashedOnceAndKnownUntilItChanges() throws Exception {
-        assertThat(access.required()).isFalse();
+    void passwordIsHashedOnceAndCachedUntilChanged() throws Exception {
+        assertThat(access.isAuthRequired()).isFalse();
         assertThat(put("root", Role.ADMIN, "first password"))
                 .isInstanceOf(AccessOutcome.Done.class);
-        assertThat(access.required()).isTrue();
-        assertThat(access.knownPassword("root", "first password"))
-                .isInstanceOf(Verification.Unsure.class);
-        assertThat(check("root", "first password")).isInstanceOf(Verification.Granted.class);
-        assertThat(access.knownPassword("root", "first password"))
-                .isInstanceOf(Verification.Granted.class);
-        assertThat(check("root", "another password")).isInstanceOf(Verification.Denied.class);
-        assertThat(check("nobody", "first password")).isInstanceOf(Verification.Denied.class);
+        assertThat(access.isAuthRequired()).isTrue();
+        assertThat(access.checkCachedPassword("root", "first password"))
+                .isInstanceOf(VerificationResult.NotCached.class);
+        assertThat(check("root", "first password")).isInstanceOf(VerificationResult.Granted.class);
+        assertThat(access.checkCachedPassword("root", "first password"))
+                .isInstanceOf(VerificationResult.Granted.class);
+        assertThat(check("root", "another password")).isInstanceOf(VerificationResult.Denied.class);
+        assertThat(check("nobody", "first password")).isInstanceOf(VerificationResult.Denied.class);
 
         put("root", Role.ADMIN, "second password");
-        assertThat(access.knownPassword("root", "first password"))
-                .isInstanceOf(Verification.Unsure.class);
-        assertThat(check("root", "first password")).isInstanceOf(Verification.Denied.class);
-        assertThat(check("root", "second password")).isInstanceOf(Verification.Granted.class);
+        assertThat(access.checkCachedPassword("root", "first password"))
+                .isInstanceOf(VerificationResult.NotCached.class);
+        assertThat(check("root", "first password")).isInstanceOf(VerificationResult.Denied.class);
+        assertThat(check("root", "second password")).isInstanceOf(VerificationResult.Granted.class);
     }
 
     @Test
-    void tokensComeAndGoAndUsersAreThereAfterARestart() throws Exception {
+    void tokensCanBeAddedAndRemovedAndUsersSurviveRestart() throws Exception {
         put("root", Role.ADMIN, "first password");
         String token = access.newToken();
         assertThat(
-                        AccessServiceTest.<AccessOutcome>ask(
+                        AccessServiceTest.<AccessOutcome>awaitResult(
                                 d -> access.putToken("root", "ci", token, d)))
                 .isInstanceOf(AccessOutcome.Done.class);
         close();
         open();
-        assertThat(access.token(token)).isInstanceOf(Verification.Granted.class);
-        assertThat(access.token(token + "x")).isInstanceOf(Verification.Denied.class);
-        assertThat(check("root", "first password")).isInstanceOf(Verification.Granted.class);
+        assertThat(access.checkToken(token)).isInstanceOf(VerificationResult.Granted.class);
+        assertThat(access.checkToken(token + "x")).isInstanceOf(VerificationResult.Denied.class);
+        assertThat(check("root", "first password")).isInstanceOf(VerificationResult.Granted.class);
         assertThat(access.user("root").orElseThrow().tokens()).containsExactly("ci");
-        AccessServiceTest.<AccessOutcome>ask(d -> access.removeToken("root", "ci", d));
-        assertThat(access.token(token)).isInstanceOf(Verification.Denied.class);
+        AccessServiceTest.<AccessOutcome>awaitResult(d -> access.removeToken("root", "ci", d));
+        assertThat(access.checkToken(token)).isInstanceOf(VerificationResult.Denied.class);
     }
 
     @Test
-    void namespacesAreSortedBoundedAndCheckedAndKeptOverARestart() throws Exception {
+    void namespacesAreSortedLimitedValidatedAndSurviveRestart() throws Exception {
         put("root", Role.ADMIN, "first password");
         AccessOutcome made =
-                ask(
+                awaitResult(
                         done ->
                                 access.putUser(
                                         "shop",
@@ -130,29 +130,29 @@ class AccessServiceTest {
         open();
         assertThat(check("shop", "shop password"))
                 .isEqualTo(
-                        new Verification.Granted(
-                                new Principal("shop", Role.SERVICE, List.of("team-a", "team-b"))));
-        assertThat(bind("shop", List.of("../x"))).isInstanceOf(AccessOutcome.Refused.class);
-        assertThat(bind("shop", IntStream.range(0, 33).mapToObj(i -> "n" + i).toList()))
+                        new VerificationResult.Granted(
+                                new AuthenticatedUser("shop", Role.SERVICE, List.of("team-a", "team-b"))));
+        assertThat(restrict("shop", List.of("../x"))).isInstanceOf(AccessOutcome.Rejected.class);
+        assertThat(restrict("shop", IntStream.range(0, 33).mapToObj(i -> "n" + i).toList()))
                 .isInstanceOfSatisfying(
-                        AccessOutcome.Refused.class,
-                        refused -> assertThat(refused.why()).contains("at most 32", "not 33"));
-        assertThat(bind("shop", List.of())).isInstanceOf(AccessOutcome.Done.class);
+                        AccessOutcome.Rejected.class,
+                        refused -> assertThat(refused.message()).contains("at most 32", "not 33"));
+        assertThat(restrict("shop", List.of())).isInstanceOf(AccessOutcome.Done.class);
         assertThat(access.user("shop").orElseThrow().namespaces()).isEmpty();
     }
 
-    private AccessOutcome bind(String name, List<String> namespaces) throws Exception {
-        return ask(done -> access.changeNamespaces(name, namespaces, done));
+    private AccessOutcome restrict(String name, List<String> namespaces) throws Exception {
+        return awaitResult(done -> access.changeNamespaces(name, namespaces, done));
     }
 
     private AccessOutcome tagged(String name, List<String> tags, UserSecret secret)
             throws Exception {
-        return ask(done -> access.putTaggedUser(name, tags, secret, done));
+        return awaitResult(done -> access.putTaggedUser(name, tags, secret, done));
     }
 
     /// Made with other tools from the salt 01020304 and the password `guest`.
     @Test
-    void hashesOfRabbitAreCheckedAndThenReplaced() throws Exception {
+    void rabbitHashesAreVerifiedThenUpgraded() throws Exception {
         List<UserSecret.Hashed> hashes =
                 List.of(
                         new UserSecret.Hashed(
@@ -166,35 +166,35 @@ class AccessServiceTest {
         for (UserSecret.Hashed hash : hashes) {
             assertThat(tagged("a user of old", List.of("administrator"), hash))
                     .isInstanceOf(AccessOutcome.Done.class);
-            assertThat(access.hash("a user of old")).contains(hash);
-            assertThat(check("a user of old", "Guest")).isInstanceOf(Verification.Denied.class);
+            assertThat(access.passwordHash("a user of old")).contains(hash);
+            assertThat(check("a user of old", "Guest")).isInstanceOf(VerificationResult.Denied.class);
             assertThat(check("a user of old", "guest"))
                     .isEqualTo(
-                            new Verification.Granted(
-                                    new Principal("a user of old", Role.ADMIN, List.of())));
+                            new VerificationResult.Granted(
+                                    new AuthenticatedUser("a user of old", Role.ADMIN, List.of())));
             await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(
                             () ->
                                     assertThat(
-                                                    access.hash("a user of old")
+                                                    access.passwordHash("a user of old")
                                                             .orElseThrow()
                                                             .algorithm())
                                             .isEqualTo("mainstay_argon2id"));
-            assertThat(check("a user of old", "guest")).isInstanceOf(Verification.Granted.class);
+            assertThat(check("a user of old", "guest")).isInstanceOf(VerificationResult.Granted.class);
         }
-        UserSecret.Hashed ours = access.hash("a user of old").orElseThrow();
+        UserSecret.Hashed ours = access.passwordHash("a user of old").orElseThrow();
         tagged("copy", List.of(), ours);
         assertThat(check("copy", "guest"))
-                .isEqualTo(new Verification.Granted(new Principal("copy", Role.CLIENT, List.of())));
+                .isEqualTo(new VerificationResult.Granted(new AuthenticatedUser("copy", Role.CLIENT, List.of())));
     }
 
     @Test
-    void usersOfRabbitMayHaveShortPasswordsOrNone() throws Exception {
+    void rabbitUsersMayHaveShortOrNoPasswords() throws Exception {
         tagged("guest", List.of("administrator"), new UserSecret.Password("x"));
-        assertThat(check("guest", "x")).isInstanceOf(Verification.Granted.class);
+        assertThat(check("guest", "x")).isInstanceOf(VerificationResult.Granted.class);
         tagged("app", List.of("own"), new UserSecret.None());
-        assertThat(check("app", "none:")).isInstanceOf(Verification.Denied.class);
-        assertThat(access.hash("app")).isEmpty();
+        assertThat(check("app", "none:")).isInstanceOf(VerificationResult.Denied.class);
+        assertThat(access.passwordHash("app")).isEmpty();
         assertThat(access.user("app").orElseThrow().tags()).containsExactly("own");
         for (UserSecret bad :
                 List.of(
@@ -205,16 +205,16 @@ class AccessServiceTest {
                                 "mainstay_argon2id",
                                 "$argon2id$v=19$m=99999999,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$"
                                         + "A".repeat(43)))) {
-            assertThat(tagged("bad", List.of(), bad)).isInstanceOf(AccessOutcome.Refused.class);
+            assertThat(tagged("bad", List.of(), bad)).isInstanceOf(AccessOutcome.Rejected.class);
         }
         assertThat(tagged("tab\t", List.of(), new UserSecret.None()))
-                .isInstanceOf(AccessOutcome.Refused.class);
+                .isInstanceOf(AccessOutcome.Rejected.class);
     }
 
     @Test
-    void badNamesAndShortPasswordsAreRefused() throws Exception {
-        assertThat(put("a:b", Role.ADMIN, "long enough")).isInstanceOf(AccessOutcome.Refused.class);
-        assertThat(put("root", Role.ADMIN, "short")).isInstanceOf(AccessOutcome.Refused.class);
-        assertThat(access.knownPassword("a\nb", "x")).isInstanceOf(Verification.Denied.class);
+    void invalidNamesAndShortPasswordsAreRejected() throws Exception {
+        assertThat(put("a:b", Role.ADMIN, "long enough")).isInstanceOf(AccessOutcome.Rejected.class);
+        assertThat(put("root", Role.ADMIN, "short")).isInstanceOf(AccessOutcome.Rejected.class);
+        assertThat(access.checkCachedPassword("a\nb", "x")).isInstanceOf(VerificationResult.Denied.class);
     }
 }

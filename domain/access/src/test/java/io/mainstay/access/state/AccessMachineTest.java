@@ -9,15 +9,15 @@ import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AccessOutcome.Done;
 import io.mainstay.access.api.AccessOutcome.NotFound;
 import io.mainstay.access.api.AccessOutcome.Reason;
-import io.mainstay.access.api.AccessOutcome.Refused;
-import io.mainstay.access.api.Port;
-import io.mainstay.access.api.Ports;
-import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.AccessOutcome.Rejected;
+import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.PortAuthPolicy;
+import io.mainstay.access.api.AuthenticatedUser;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommand.ClosePorts;
 import io.mainstay.access.command.AccessCommand.OpenPorts;
-import io.mainstay.access.command.AccessCommand.PutBoundUser;
+import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
 import io.mainstay.access.command.AccessCommand.PutPassword;
@@ -28,7 +28,7 @@ import io.mainstay.access.command.AccessCommand.RemoveToken;
 import io.mainstay.access.command.AccessCommand.RemoveUser;
 import io.mainstay.access.command.AccessCommand.UpgradeHash;
 import io.mainstay.access.command.AccessCommandCodec;
-import io.mainstay.access.command.Fields;
+import io.mainstay.access.command.AccessFieldCodec;
 import io.mainstay.access.view.UserRecord;
 
 import org.junit.jupiter.api.Test;
@@ -71,23 +71,23 @@ class AccessMachineTest {
     }
 
     @Test
-    void theFirstUserIsAnAdminAndTheLastAdminGoesLast() {
+    void firstUserMustBeAdminAndLastAdminIsRemovedLast() {
         AccessMachine machine = new AccessMachine();
         assertThat(apply(machine, new PutUser("app", Role.SERVICE, "h")))
                 .isInstanceOfSatisfying(
-                        Refused.class, r -> assertThat(r.reason()).isEqualTo(Reason.LAST_ADMIN));
+                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(Reason.LAST_ADMIN));
         assertThat(apply(machine, new PutUser("root", Role.ADMIN, "h"))).isInstanceOf(Done.class);
         assertThat(apply(machine, new PutUser("app", Role.SERVICE, "h"))).isInstanceOf(Done.class);
         assertThat(apply(machine, new PutUser("root", Role.VIEWER, "")))
-                .isInstanceOf(Refused.class);
-        assertThat(apply(machine, new RemoveUser("root"))).isInstanceOf(Refused.class);
+                .isInstanceOf(Rejected.class);
+        assertThat(apply(machine, new RemoveUser("root"))).isInstanceOf(Rejected.class);
         assertThat(apply(machine, new RemoveUser("app"))).isInstanceOf(Done.class);
         assertThat(apply(machine, new RemoveUser("root"))).isInstanceOf(Done.class);
         assertThat(machine.view().users()).isEmpty();
     }
 
     @Test
-    void aChangeOfRoleKeepsPasswordAndTokensAndNeedsTheUser() {
+    void roleChangeKeepsPasswordAndTokensAndRequiresExistingUser() {
         AccessMachine machine = new AccessMachine();
         apply(machine, new PutUser("root", Role.ADMIN, "h"));
         apply(machine, new PutUser("ann", Role.VIEWER, "hash"));
@@ -98,7 +98,7 @@ class AccessMachineTest {
                 .extracting(UserRecord::passwordHash)
                 .isEqualTo("hash");
         assertThat(machine.view().tokens())
-                .containsEntry("d1", new Principal("ann", Role.OPERATOR, List.of()));
+                .containsEntry("d1", new AuthenticatedUser("ann", Role.OPERATOR, List.of()));
         assertThat(apply(machine, new PutUser("bob", Role.VIEWER, "")))
                 .isInstanceOf(NotFound.class);
         apply(machine, new RemoveUser("ann"));
@@ -106,7 +106,7 @@ class AccessMachineTest {
     }
 
     @Test
-    void aChangeOfPasswordKeepsTheRoleAndNeedsTheUser() {
+    void passwordChangeKeepsRoleAndRequiresExistingUser() {
         AccessMachine machine = new AccessMachine();
         apply(machine, new PutUser("root", Role.ADMIN, "h"));
         apply(machine, new PutUser("ann", Role.VIEWER, "hash"));
@@ -118,7 +118,7 @@ class AccessMachineTest {
     }
 
     @Test
-    void tokensOfAUserAreBounded() {
+    void tokensPerUserAreLimited() {
         AccessMachine machine = new AccessMachine();
         apply(machine, new PutUser("root", Role.ADMIN, "h"));
         for (int i = 0; i < AccessLimits.MAX_TOKENS_PER_USER; i++) {
@@ -127,23 +127,23 @@ class AccessMachineTest {
         }
         assertThat(apply(machine, new PutToken("root", "more", "d")))
                 .isInstanceOfSatisfying(
-                        Refused.class, r -> assertThat(r.reason()).isEqualTo(Reason.LIMIT));
+                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(Reason.LIMIT));
         assertThat(apply(machine, new PutToken("root", "t0", "new"))).isInstanceOf(Done.class);
     }
 
     @Test
-    void aRestoredMachineEqualsAndGoesOnAsTheFirst() {
+    void restoredMachineBehavesLikeOriginal() {
         for (int seed = 0; seed < 50; seed++) {
             Random random = new Random(seed);
             AccessMachine first = new AccessMachine();
             for (int i = 0; i < 200; i++) {
-                apply(first, any(random));
+                apply(first, randomCommand(random));
             }
             AccessMachine second = restored(first);
             assertThat(second.digest()).isEqualTo(first.digest());
             assertThat(second.view()).isEqualTo(first.view());
             for (int i = 0; i < 50; i++) {
-                AccessCommand command = any(random);
+                AccessCommand command = randomCommand(random);
                 long before = offset;
                 AccessOutcome outcome = apply(first, command);
                 offset = before;
@@ -159,7 +159,7 @@ class AccessMachineTest {
         }
     }
 
-    private static AccessCommand any(Random random) {
+    private static AccessCommand randomCommand(Random random) {
         String user = List.of("a", "b", "c", "d").get(random.nextInt(4));
         String label = List.of("x", "y").get(random.nextInt(2));
         Role role = Role.values()[random.nextInt(5)];
@@ -169,7 +169,7 @@ class AccessMachineTest {
             case 2 -> new RemoveUser(user);
             case 6 -> new PutNamespaces(user, namespaces(random));
             case 7, 8 ->
-                    new PutBoundUser(
+                    new PutRestrictedUser(
                             user,
                             role,
                             namespaces(random),
@@ -185,8 +185,8 @@ class AccessMachineTest {
         };
     }
 
-    private static Set<Port> ports(Random random) {
-        return Stream.of(Port.values())
+    private static Set<AuthPort> ports(Random random) {
+        return Stream.of(AuthPort.values())
                 .filter(_ -> random.nextBoolean())
                 .collect(Collectors.toSet());
     }
@@ -202,45 +202,45 @@ class AccessMachineTest {
     }
 
     @Test
-    void aBindingStaysUntilItIsChangedAndEndsWithTheRoleOfAnAdmin() {
+    void namespaceRestrictionLastsUntilChangedOrUserBecomesAdmin() {
         AccessMachine machine = new AccessMachine();
         apply(machine, new PutUser("root", Role.ADMIN, "h"));
-        assertThat(apply(machine, new PutBoundUser("shop", Role.SERVICE, List.of("a", "b"), "h")))
+        assertThat(apply(machine, new PutRestrictedUser("shop", Role.SERVICE, List.of("a", "b"), "h")))
                 .isInstanceOf(Done.class);
         apply(machine, new PutToken("shop", "ci", "d1"));
         apply(machine, new PutUser("shop", Role.OPERATOR, "other"));
         apply(machine, new PutPassword("shop", "third"));
         assertThat(machine.view().tokens())
-                .containsEntry("d1", new Principal("shop", Role.OPERATOR, List.of("a", "b")));
+                .containsEntry("d1", new AuthenticatedUser("shop", Role.OPERATOR, List.of("a", "b")));
         assertThat(apply(machine, new PutNamespaces("shop", List.of("c"))))
                 .isInstanceOf(Done.class);
         assertThat(machine.view().tokens())
-                .containsEntry("d1", new Principal("shop", Role.OPERATOR, List.of("c")));
+                .containsEntry("d1", new AuthenticatedUser("shop", Role.OPERATOR, List.of("c")));
         assertThat(apply(machine, new PutNamespaces("nobody", List.of())))
                 .isInstanceOf(NotFound.class);
         apply(machine, new PutUser("shop", Role.ADMIN, ""));
         assertThat(machine.view().tokens())
-                .containsEntry("d1", new Principal("shop", Role.ADMIN, List.of()));
+                .containsEntry("d1", new AuthenticatedUser("shop", Role.ADMIN, List.of()));
     }
 
     @Test
-    void anAdminIsNeverBound() {
+    void adminCannotBeRestrictedToNamespaces() {
         AccessMachine machine = new AccessMachine();
-        assertThat(apply(machine, new PutBoundUser("root", Role.ADMIN, List.of("a"), "h")))
+        assertThat(apply(machine, new PutRestrictedUser("root", Role.ADMIN, List.of("a"), "h")))
                 .isInstanceOfSatisfying(
-                        Refused.class, r -> assertThat(r.reason()).isEqualTo(Reason.INVALID));
-        apply(machine, new PutBoundUser("root", Role.ADMIN, List.of(), "h"));
+                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(Reason.INVALID));
+        apply(machine, new PutRestrictedUser("root", Role.ADMIN, List.of(), "h"));
         assertThat(apply(machine, new PutNamespaces("root", List.of("a"))))
-                .isInstanceOf(Refused.class);
+                .isInstanceOf(Rejected.class);
         assertThat(apply(machine, new PutNamespaces("root", List.of()))).isInstanceOf(Done.class);
     }
 
     @Test
-    void tagsGiveTheRoleAndGoWhenAnotherRoleIsGiven() {
+    void tagsDetermineRoleAndAreDroppedOnRoleChange() {
         AccessMachine machine = new AccessMachine();
         assertThat(apply(machine, new PutTaggedUser("app", List.of(), "h")))
                 .isInstanceOfSatisfying(
-                        Refused.class, r -> assertThat(r.reason()).isEqualTo(Reason.LAST_ADMIN));
+                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(Reason.LAST_ADMIN));
         apply(machine, new PutTaggedUser("root", List.of("administrator", "own"), "h"));
         apply(machine, new PutTaggedUser("mon", List.of("monitoring"), "h"));
         apply(machine, new PutTaggedUser("app", List.of(), "h"));
@@ -251,7 +251,7 @@ class AccessMachineTest {
                         tuple("mon", Role.VIEWER, List.of()),
                         tuple("root", Role.ADMIN, List.of("administrator", "own")));
         assertThat(apply(machine, new PutTaggedUser("root", List.of("own"), "h")))
-                .isInstanceOf(Refused.class);
+                .isInstanceOf(Rejected.class);
         apply(machine, new PutUser("app", Role.ADMIN, ""));
         apply(machine, new PutUser("root", Role.VIEWER, ""));
         assertThat(machine.view().users().get("root"))
@@ -260,10 +260,10 @@ class AccessMachineTest {
     }
 
     @Test
-    void aRoleThatAmountsToTheTagsStaysWithItsNamespaces() {
+    void roleMatchingTagsIsKeptWithItsNamespaces() {
         AccessMachine machine = new AccessMachine();
         apply(machine, new PutUser("root", Role.ADMIN, "h"));
-        apply(machine, new PutBoundUser("shop", Role.SERVICE, List.of("a"), "h"));
+        apply(machine, new PutRestrictedUser("shop", Role.SERVICE, List.of("a"), "h"));
         apply(machine, new PutUser("ops", Role.OPERATOR, "h"));
         apply(machine, new PutTaggedUser("shop", List.of(), "h2"));
         apply(machine, new PutTaggedUser("ops", List.of("policymaker", "monitoring"), "h2"));
@@ -276,7 +276,7 @@ class AccessMachineTest {
     }
 
     @Test
-    void aBetterHashReplacesOnlyTheOneThatItIsOf() {
+    void hashUpgradeReplacesOnlyExpectedHash() {
         AccessMachine machine = new AccessMachine();
         apply(machine, new PutTaggedUser("root", List.of("administrator"), "old"));
         apply(machine, new PutPassword("root", "changed"));
@@ -289,43 +289,43 @@ class AccessMachineTest {
                 .isEqualTo("better");
     }
 
-    private static final Set<Port> ALL = Set.of(Port.values());
+    private static final Set<AuthPort> ALL = Set.of(AuthPort.values());
 
     @Test
-    void usersOfMessagingCloseNoOtherPort() {
+    void messagingUsersCloseNoOtherPort() {
         AccessMachine machine = new AccessMachine();
         apply(machine, new PutMessagingUser("guest", List.of("administrator"), "h"));
         apply(machine, new PutMessagingUser("shop", List.of(), "h"));
         apply(machine, new PutUser("cart", Role.CLIENT, "h"));
-        assertThat(machine.view().ports()).isEqualTo(Ports.OPEN);
+        assertThat(machine.view().ports()).isEqualTo(PortAuthPolicy.OPEN);
         apply(machine, new PutUser("orders", Role.SERVICE, "h"));
         assertThat(machine.view().ports().closed()).isEqualTo(ALL);
     }
 
     @Test
-    void portsAreClosedAndOpenedByNameAndNewUsersLeaveOpenWhatWasOpened() {
+    void portsOpenedByNameStayOpenWhenUsersAreCreated() {
         AccessMachine machine = new AccessMachine();
         assertThat(apply(machine, new ClosePorts(ALL)))
                 .isInstanceOfSatisfying(
-                        Refused.class, r -> assertThat(r.reason()).isEqualTo(Reason.INVALID));
-        apply(machine, new OpenPorts(Set.of(Port.EUREKA)));
+                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(Reason.INVALID));
+        apply(machine, new OpenPorts(Set.of(AuthPort.EUREKA)));
         apply(machine, new PutUser("root", Role.ADMIN, "h"));
         assertThat(machine.view().ports().closed())
-                .containsExactly(Port.GRPC, Port.HTTP, Port.ZOOKEEPER);
-        apply(machine, new ClosePorts(Set.of(Port.EUREKA)));
-        apply(machine, new OpenPorts(Set.of(Port.HTTP)));
+                .containsExactly(AuthPort.GRPC, AuthPort.HTTP, AuthPort.ZOOKEEPER);
+        apply(machine, new ClosePorts(Set.of(AuthPort.EUREKA)));
+        apply(machine, new OpenPorts(Set.of(AuthPort.HTTP)));
         apply(machine, new PutUser("ann", Role.VIEWER, "h"));
         assertThat(machine.view().ports().closed())
-                .containsExactly(Port.EUREKA, Port.GRPC, Port.ZOOKEEPER);
+                .containsExactly(AuthPort.EUREKA, AuthPort.GRPC, AuthPort.ZOOKEEPER);
         apply(machine, new RemoveUser("ann"));
         apply(machine, new RemoveUser("root"));
         assertThat(machine.view().ports().closed()).isEmpty();
     }
 
     /// A snapshot of version 4 knows the first three ports only.
-    private static Set<Port> closedAfterVersion4(int closed, int keptOpen) {
+    private static Set<AuthPort> closedAfterVersion4(int closed, int keptOpen) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Fields.number(out, 7);
+        AccessFieldCodec.number(out, 7);
         out.write(0);
         out.write(closed);
         out.write(keptOpen);
@@ -336,31 +336,31 @@ class AccessMachineTest {
     }
 
     @Test
-    void aNodeThatWasClosedAsAWholeStaysSoWithAPortMore() {
+    void fullyClosedNodeAlsoClosesNewPort() {
         assertThat(closedAfterVersion4(7, 0)).isEqualTo(ALL);
-        assertThat(closedAfterVersion4(6, 1)).containsExactly(Port.GRPC, Port.HTTP, Port.ZOOKEEPER);
-        assertThat(closedAfterVersion4(1, 0)).containsExactly(Port.EUREKA);
+        assertThat(closedAfterVersion4(6, 1)).containsExactly(AuthPort.GRPC, AuthPort.HTTP, AuthPort.ZOOKEEPER);
+        assertThat(closedAfterVersion4(1, 0)).containsExactly(AuthPort.EUREKA);
         assertThat(closedAfterVersion4(0, 0)).isEmpty();
     }
 
     /// Where there were users every port was closed, whoever had made them.
     @Test
-    void whatWasClosedBeforePortsWereCommandsStaysClosed() {
+    void portsClosedByOlderFormatsStayClosed() {
         AccessMachine fromLog = new AccessMachine();
         apply(fromLog, new PutTaggedUser("guest", List.of("administrator"), "h"));
         assertThat(fromLog.view().ports().closed()).isEqualTo(ALL);
 
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Fields.number(out, 7);
+        AccessFieldCodec.number(out, 7);
         out.write(1);
         out.write(Role.ADMIN.number());
-        Fields.text(out, "guest");
-        Fields.text(out, "hash");
-        Fields.number(out, 10);
-        Fields.number(out, 20);
+        AccessFieldCodec.string(out, "guest");
+        AccessFieldCodec.string(out, "hash");
+        AccessFieldCodec.number(out, 10);
+        AccessFieldCodec.number(out, 20);
         out.write(0);
-        Fields.texts(out, List.of());
-        Fields.texts(out, List.of("administrator"));
+        AccessFieldCodec.strings(out, List.of());
+        AccessFieldCodec.strings(out, List.of("administrator"));
         out.write(0);
         AccessMachine fromSnapshot = new AccessMachine();
         fromSnapshot.restore(3, ByteBuffer.wrap(out.toByteArray()));
@@ -370,17 +370,17 @@ class AccessMachineTest {
 
     /// Bytes as they were written before there were tags.
     @Test
-    void aSnapshotOfTheSecondVersionIsRead() {
+    void readsVersion2Snapshot() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Fields.number(out, 7);
+        AccessFieldCodec.number(out, 7);
         out.write(1);
         out.write(Role.SERVICE.number());
-        Fields.text(out, "shop");
-        Fields.text(out, "hash");
-        Fields.number(out, 10);
-        Fields.number(out, 20);
+        AccessFieldCodec.string(out, "shop");
+        AccessFieldCodec.string(out, "hash");
+        AccessFieldCodec.number(out, 10);
+        AccessFieldCodec.number(out, 20);
         out.write(0);
-        Fields.texts(out, List.of("a"));
+        AccessFieldCodec.strings(out, List.of("a"));
         out.write(0);
         AccessMachine machine = new AccessMachine();
         machine.restore(2, ByteBuffer.wrap(out.toByteArray()));
@@ -393,30 +393,30 @@ class AccessMachineTest {
 
     /// Bytes as they were written before there were bindings.
     @Test
-    void aSnapshotOfTheFirstVersionIsRead() {
+    void readsVersion1Snapshot() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Fields.number(out, 7);
+        AccessFieldCodec.number(out, 7);
         out.write(1);
         out.write(Role.ADMIN.number());
-        Fields.text(out, "root");
-        Fields.text(out, "hash");
-        Fields.number(out, 10);
-        Fields.number(out, 20);
+        AccessFieldCodec.string(out, "root");
+        AccessFieldCodec.string(out, "hash");
+        AccessFieldCodec.number(out, 10);
+        AccessFieldCodec.number(out, 20);
         out.write(1);
-        Fields.text(out, "ci");
-        Fields.text(out, "digest");
+        AccessFieldCodec.string(out, "ci");
+        AccessFieldCodec.string(out, "digest");
         out.write(0);
         AccessMachine machine = new AccessMachine();
         machine.restore(1, ByteBuffer.wrap(out.toByteArray()));
         machine.publish(0);
         assertThat(machine.view().revision()).isEqualTo(7);
         assertThat(machine.view().tokens())
-                .containsEntry("digest", new Principal("root", Role.ADMIN, List.of()));
+                .containsEntry("digest", new AuthenticatedUser("root", Role.ADMIN, List.of()));
         assertThat(restored(machine).view()).isEqualTo(machine.view());
     }
 
     @Test
-    void bytesThatAreNoCommandFailACheck() {
+    void malformedCommandFailsCheck() {
         assertThatThrownBy(() -> AccessCommandCodec.decode(1, ByteBuffer.wrap(new byte[] {99})))
                 .hasMessageContaining("kind 99");
         assertThatThrownBy(

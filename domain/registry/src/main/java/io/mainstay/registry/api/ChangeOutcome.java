@@ -12,10 +12,10 @@ public sealed interface ChangeOutcome {
     /// Certainly did not happen.
     ///
     /// @param why a sentence that says what was refused, the value, and what is allowed
-    record Refused(Reason reason, String why) implements ChangeOutcome {}
+    record Rejected(Reason reason, String message) implements ChangeOutcome {}
 
     /// May or may not have happened. Every change of the registry may be tried again: it is idempotent.
-    record Unknown(String why) implements ChangeOutcome {}
+    record Unknown(String message) implements ChangeOutcome {}
 
     enum Reason {
         /// The request itself cannot be taken.

@@ -7,4 +7,4 @@ package io.mainstay.registry.api;
 /// @param held why its eviction is held, empty if it is not
 /// @param beats beats received since the node leads
 public record LeaseView(
-        InstanceKey key, long lastBeatAgeMs, long leaseLeftMs, String held, long beats) {}
+        InstanceKey key, long lastHeartbeatAgeMs, long remainingMs, String suspendReason, long heartbeats) {}

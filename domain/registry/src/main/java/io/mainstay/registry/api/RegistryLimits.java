@@ -37,98 +37,98 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
     public static final RegistryLimits DEFAULT = new RegistryLimits(200_000, 256);
 
     /// A sentence that says what cannot be taken, or `null` if all is well.
-    public static @Nullable String objection(Registration r) {
-        String found = objection(r.key());
-        found = found != null ? found : text("holder", r.holder(), MAX_ID_CHARS, false);
-        found = found != null ? found : text("host name", r.host(), MAX_NAME_CHARS, false);
-        found = found != null ? found : text("IP address", r.ip(), MAX_NAME_CHARS, false);
-        found = found != null ? found : text("virtual address", r.vip(), MAX_ID_CHARS, false);
-        found =
-                found != null
-                        ? found
-                        : text("secure virtual address", r.secureVip(), MAX_ID_CHARS, false);
-        found = found != null ? found : text("zone", r.zone(), MAX_NAME_CHARS, false);
-        found = found != null ? found : number("port", r.port().number(), 0, 65_535);
-        found = found != null ? found : number("secure port", r.securePort().number(), 0, 65_535);
-        found = found != null ? found : objectionToWeight(r.weight());
+    public static @Nullable String validate(InstanceRegistration r) {
+        String error = validate(r.key());
+        error = error != null ? error : validateString("holder", r.holder(), MAX_ID_CHARS, false);
+        error = error != null ? error : validateString("host name", r.host(), MAX_NAME_CHARS, false);
+        error = error != null ? error : validateString("IP address", r.ip(), MAX_NAME_CHARS, false);
+        error = error != null ? error : validateString("virtual address", r.vip(), MAX_ID_CHARS, false);
+        error =
+                error != null
+                        ? error
+                        : validateString("secure virtual address", r.secureVip(), MAX_ID_CHARS, false);
+        error = error != null ? error : validateString("zone", r.zone(), MAX_NAME_CHARS, false);
+        error = error != null ? error : validateRange("port", r.port().number(), 0, 65_535);
+        error = error != null ? error : validateRange("secure port", r.securePort().number(), 0, 65_535);
+        error = error != null ? error : validateWeight(r.weight());
         int intervalMs = r.lease().intervalMs();
-        found =
-                found != null
-                        ? found
-                        : number("renewal interval in ms", intervalMs, 100, 3_600_000);
-        found =
-                found != null
-                        ? found
-                        : number(
+        error =
+                error != null
+                        ? error
+                        : validateRange("renewal interval in ms", intervalMs, 100, 3_600_000);
+        error =
+                error != null
+                        ? error
+                        : validateRange(
                                 "lease duration in ms",
                                 r.lease().durationMs(),
                                 intervalMs,
                                 86_400_000);
-        found =
-                found != null
-                        ? found
-                        : number("owner's time stamp", r.ownerStampMs(), 0, Long.MAX_VALUE);
-        found = found != null ? found : objection("labels", r.labels());
-        found = found != null ? found : objection("metadata", r.metadata());
-        return found != null ? found : objection("attributes", r.attributes());
+        error =
+                error != null
+                        ? error
+                        : validateRange("owner's time stamp", r.ownerStampMs(), 0, Long.MAX_VALUE);
+        error = error != null ? error : validate("labels", r.labels());
+        error = error != null ? error : validate("metadata", r.metadata());
+        return error != null ? error : validate("attributes", r.attributes());
     }
 
     /// As [#objection(Registration)], for a weight.
-    public static @Nullable String objectionToWeight(int weight) {
-        return number("weight", weight, 0, 10_000);
+    public static @Nullable String validateWeight(int weight) {
+        return validateRange("weight", weight, 0, 10_000);
     }
 
     /// As [#objection(Registration)], for a name.
-    public static @Nullable String objection(InstanceKey key) {
-        String found = text("namespace", key.namespace(), MAX_NAME_CHARS, true);
-        found = found != null ? found : text("service name", key.service(), MAX_NAME_CHARS, true);
-        return found != null ? found : text("instance id", key.instanceId(), MAX_ID_CHARS, true);
+    public static @Nullable String validate(InstanceKey key) {
+        String error = validateString("namespace", key.namespace(), MAX_NAME_CHARS, true);
+        error = error != null ? error : validateString("service name", key.service(), MAX_NAME_CHARS, true);
+        return error != null ? error : validateString("instance id", key.instanceId(), MAX_ID_CHARS, true);
     }
 
     /// As [#objection(Registration)], for a map that goes by `what`.
-    public static @Nullable String objection(String what, SortedMap<String, String> entries) {
+    public static @Nullable String validate(String field, SortedMap<String, String> entries) {
         if (entries.size() > MAX_METADATA_KEYS) {
             return "The %s have %d keys; at most %d are allowed."
-                    .formatted(what, entries.size(), MAX_METADATA_KEYS);
+                    .formatted(field, entries.size(), MAX_METADATA_KEYS);
         }
         long bytes = 0;
         for (Map.Entry<String, String> entry : entries.entrySet()) {
-            if (hasControl(entry.getKey())) {
-                return "A key of the %s holds a control character.".formatted(what);
+            if (hasControlChar(entry.getKey())) {
+                return "A key of the %s holds a control character.".formatted(field);
             }
             bytes += utf8Bytes(entry.getKey()) + utf8Bytes(entry.getValue());
         }
         return bytes <= MAX_METADATA_BYTES
                 ? null
                 : "The %s have %d bytes; at most %d are allowed."
-                        .formatted(what, bytes, MAX_METADATA_BYTES);
+                        .formatted(field, bytes, MAX_METADATA_BYTES);
     }
 
     /// As [#objection(Registration)], for what a subscriber selects by.
-    public static @Nullable String selectorObjection(
+    public static @Nullable String validateSelector(
             List<String> zones, SortedMap<String, String> labels) {
-        String found = number("number of zones", zones.size(), 0, MAX_SELECTOR_NAMES);
-        found =
-                found != null
-                        ? found
-                        : number("number of labels", labels.size(), 0, MAX_SELECTOR_NAMES);
+        String error = validateRange("number of zones", zones.size(), 0, MAX_SELECTOR_NAMES);
+        error =
+                error != null
+                        ? error
+                        : validateRange("number of labels", labels.size(), 0, MAX_SELECTOR_NAMES);
         long bytes = 0;
         for (String zone : zones) {
-            found = found != null ? found : text("zone", zone, MAX_NAME_CHARS, false);
+            error = error != null ? error : validateString("zone", zone, MAX_NAME_CHARS, false);
             bytes += utf8Bytes(zone);
         }
-        found =
-                found != null
-                        ? found
-                        : number("size of the zones in bytes", bytes, 0, MAX_SELECTOR_BYTES);
-        found = found != null ? found : objection("labels", labels);
+        error =
+                error != null
+                        ? error
+                        : validateRange("size of the zones in bytes", bytes, 0, MAX_SELECTOR_BYTES);
+        error = error != null ? error : validate("labels", labels);
         bytes = 0;
         for (Map.Entry<String, String> label : labels.entrySet()) {
             bytes += utf8Bytes(label.getKey()) + utf8Bytes(label.getValue());
         }
-        return found != null
-                ? found
-                : number("size of the labels in bytes", bytes, 0, MAX_SELECTOR_BYTES);
+        return error != null
+                ? error
+                : validateRange("size of the labels in bytes", bytes, 0, MAX_SELECTOR_BYTES);
     }
 
     private static long utf8Bytes(String text) {
@@ -138,18 +138,18 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
                 : text.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    private static @Nullable String text(String what, String value, int maxChars, boolean needed) {
-        if (needed && value.isBlank()) {
-            return "The %s is empty.".formatted(what);
+    private static @Nullable String validateString(String field, String value, int maxChars, boolean required) {
+        if (required && value.isBlank()) {
+            return "The %s is empty.".formatted(field);
         }
         if (value.length() > maxChars) {
             return "The %s has %d characters; at most %d are allowed."
-                    .formatted(what, value.length(), maxChars);
+                    .formatted(field, value.length(), maxChars);
         }
-        return hasControl(value) ? "The %s holds a control character.".formatted(what) : null;
+        return hasControlChar(value) ? "The %s holds a control character.".formatted(field) : null;
     }
 
-    private static boolean hasControl(String value) {
+    private static boolean hasControlChar(String value) {
         for (int i = 0; i < value.length(); i++) {
             if (Character.isISOControl(value.charAt(i))) {
                 return true;
@@ -158,9 +158,9 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
         return false;
     }
 
-    private static @Nullable String number(String what, long value, long least, long most) {
-        return value >= least && value <= most
+    private static @Nullable String validateRange(String field, long value, long min, long max) {
+        return value >= min && value <= max
                 ? null
-                : "The %s is %d; allowed are %d to %d.".formatted(what, value, least, most);
+                : "The %s is %d; allowed are %d to %d.".formatted(field, value, min, max);
     }
 }

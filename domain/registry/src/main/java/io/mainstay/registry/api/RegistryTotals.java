@@ -5,4 +5,4 @@ package io.mainstay.registry.api;
 /// @param beats beats that renewed a lease
 /// @param changes instances added, changed or removed, counted as they became visible here; what is read again from the log at a start counts,
 ///     too
-public record RegistryTotals(long beats, long changes) {}
+public record RegistryTotals(long heartbeats, long changes) {}

@@ -17,11 +17,11 @@ import java.util.SortedMap;
 public record RegistryView(
         String namespace,
         long sequence,
-        SortedMap<String, ServiceView> services,
-        SortedMap<InstanceStatus, Integer> statusCounts,
+        SortedMap<String, ServiceInstancesView> services,
+        SortedMap<ServiceInstanceStatus, Integer> statusCounts,
         List<Change> recent) {
 
-    public @Nullable ServiceView service(String name) {
+    public @Nullable ServiceInstancesView service(String name) {
         return services.get(name);
     }
 
@@ -34,5 +34,5 @@ public record RegistryView(
     /// @param instance the instance after the change; for `DELETED` as it was last
     /// @param sequence the view in which it first showed
     /// @param atMs leader's time
-    public record Change(Kind kind, Instance instance, long sequence, long atMs) {}
+    public record Change(Kind kind, RegisteredInstance instance, long sequence, long atMs) {}
 }

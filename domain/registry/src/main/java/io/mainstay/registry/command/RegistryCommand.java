@@ -1,8 +1,8 @@
 package io.mainstay.registry.command;
 
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Registration;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.InstanceRegistration;
 
 import java.util.SortedMap;
 
@@ -11,7 +11,7 @@ import java.util.SortedMap;
 /// Every command may be applied twice with the same end: after an unknown outcome it is simply sent again.
 public sealed interface RegistryCommand {
 
-    record Register(Registration registration) implements RegistryCommand {}
+    record Register(InstanceRegistration registration) implements RegistryCommand {}
 
     record Cancel(InstanceKey key) implements RegistryCommand {}
 
@@ -20,12 +20,12 @@ public sealed interface RegistryCommand {
     /// @param registration offset of the registration that is meant; a newer one stays
     record Evict(InstanceKey key, long registration) implements RegistryCommand {}
 
-    record Override(InstanceKey key, InstanceStatus status) implements RegistryCommand {}
+    record Override(InstanceKey key, ServiceInstanceStatus status) implements RegistryCommand {}
 
-    record ClearOverride(InstanceKey key, InstanceStatus declared) implements RegistryCommand {}
+    record ClearOverride(InstanceKey key, ServiceInstanceStatus declared) implements RegistryCommand {}
 
     /// @param weight an operator's, or [io.mainstay.registry.api.Registry#OWN_WEIGHT]
-    record Weigh(InstanceKey key, int weight) implements RegistryCommand {}
+    record OverrideWeight(InstanceKey key, int weight) implements RegistryCommand {}
 
     record PutMetadata(InstanceKey key, SortedMap<String, String> entries)
             implements RegistryCommand {}

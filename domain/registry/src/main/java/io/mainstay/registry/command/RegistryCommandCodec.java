@@ -1,11 +1,11 @@
 package io.mainstay.registry.command;
 
 import io.mainstay.common.Check;
-import io.mainstay.registry.api.Instance.Endpoint;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
-import io.mainstay.registry.api.Registration;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
 import io.mainstay.registry.command.RegistryCommand.EnableProtection;
@@ -13,7 +13,7 @@ import io.mainstay.registry.command.RegistryCommand.Evict;
 import io.mainstay.registry.command.RegistryCommand.Override;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
 import io.mainstay.registry.command.RegistryCommand.Register;
-import io.mainstay.registry.command.RegistryCommand.Weigh;
+import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 
 import java.nio.ByteBuffer;
 import java.util.SortedMap;
@@ -32,37 +32,37 @@ public final class RegistryCommandCodec {
     private static final int CLEAR_OVERRIDE = 5;
     private static final int PUT_METADATA = 6;
     private static final int ENABLE_PROTECTION = 7;
-    private static final int WEIGH = 8;
+    private static final int OVERRIDE_WEIGHT = 8;
 
     private RegistryCommandCodec() {}
 
     public static ByteBuffer encode(RegistryCommand command) {
         RegistryFieldWriter out = new RegistryFieldWriter(command instanceof Register ? 768 : 128);
         switch (command) {
-            case Register(Registration registration) -> {
+            case Register(InstanceRegistration registration) -> {
                 out.number(REGISTER);
                 writeRegistration(out, registration);
             }
             case Cancel(InstanceKey key) -> out.number(CANCEL).key(key);
             case Evict(InstanceKey key, long registration) ->
                     out.number(EVICT).key(key).number(registration);
-            case Override(InstanceKey key, InstanceStatus status) ->
+            case Override(InstanceKey key, ServiceInstanceStatus status) ->
                     out.number(OVERRIDE).key(key).status(status);
-            case ClearOverride(InstanceKey key, InstanceStatus declared) ->
+            case ClearOverride(InstanceKey key, ServiceInstanceStatus declared) ->
                     out.number(CLEAR_OVERRIDE).key(key).status(declared);
             case PutMetadata(InstanceKey key, SortedMap<String, String> entries) ->
                     out.number(PUT_METADATA).key(key).map(entries);
             // One more, since numbers have no sign.
-            case Weigh(InstanceKey key, int weight) ->
-                    out.number(WEIGH).key(key).number(weight + 1);
+            case OverrideWeight(InstanceKey key, int weight) ->
+                    out.number(OVERRIDE_WEIGHT).key(key).number(weight + 1);
             case EnableProtection(boolean enabled) -> out.number(ENABLE_PROTECTION).flag(enabled);
         }
         return out.finish();
     }
 
-    public static RegistryCommand decode(int version, ByteBuffer bytes, TextPool texts) {
+    public static RegistryCommand decode(int version, ByteBuffer bytes, StringPool stringPool) {
         Check.that(version == VERSION, "registry command of version %d", version);
-        RegistryFieldReader in = new RegistryFieldReader(bytes, texts);
+        RegistryFieldReader in = new RegistryFieldReader(bytes, stringPool);
         int kind = (int) in.number();
         RegistryCommand command =
                 switch (kind) {
@@ -72,7 +72,7 @@ public final class RegistryCommandCodec {
                     case OVERRIDE -> new Override(in.key(), in.status());
                     case CLEAR_OVERRIDE -> new ClearOverride(in.key(), in.status());
                     case PUT_METADATA -> new PutMetadata(in.key(), in.map());
-                    case WEIGH -> new Weigh(in.key(), (int) in.number() - 1);
+                    case OVERRIDE_WEIGHT -> new OverrideWeight(in.key(), (int) in.number() - 1);
                     case ENABLE_PROTECTION -> new EnableProtection(in.flag());
                     default -> throw new Check.InvariantViolation("registry command " + kind);
                 };
@@ -80,7 +80,7 @@ public final class RegistryCommandCodec {
         return command;
     }
 
-    private static void writeRegistration(RegistryFieldWriter out, Registration r) {
+    private static void writeRegistration(RegistryFieldWriter out, InstanceRegistration r) {
         out.key(r.key()).text(r.holder()).text(r.host()).text(r.ip());
         out.endpoint(r.port()).endpoint(r.securePort()).text(r.vip()).text(r.secureVip());
         out.text(r.zone()).number(r.weight());
@@ -88,7 +88,7 @@ public final class RegistryCommandCodec {
         out.status(r.declared()).status(r.override()).lease(r.lease()).number(r.ownerStampMs());
     }
 
-    private static Registration readRegistration(RegistryFieldReader in) {
+    private static InstanceRegistration readRegistration(RegistryFieldReader in) {
         InstanceKey key = in.key();
         String holder = in.text();
         String host = in.text();
@@ -102,10 +102,10 @@ public final class RegistryCommandCodec {
         SortedMap<String, String> labels = in.map();
         SortedMap<String, String> metadata = in.map();
         SortedMap<String, String> attributes = in.map();
-        InstanceStatus declared = in.status();
-        InstanceStatus override = in.statusOrNull();
-        Lease lease = in.lease();
-        return new Registration(
+        ServiceInstanceStatus declared = in.status();
+        ServiceInstanceStatus override = in.statusOrNull();
+        LeaseTerms lease = in.lease();
+        return new InstanceRegistration(
                 key,
                 holder,
                 host,

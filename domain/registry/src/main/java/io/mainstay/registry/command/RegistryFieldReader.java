@@ -1,10 +1,10 @@
 package io.mainstay.registry.command;
 
 import io.mainstay.common.FieldReader;
-import io.mainstay.registry.api.Instance.Endpoint;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,16 +14,16 @@ import java.util.SortedMap;
 
 /// Reads what [RegistryFieldWriter] wrote. Texts that are often the same are one object in the heap.
 public final class RegistryFieldReader extends FieldReader {
-    private final TextPool texts;
+    private final StringPool stringPool;
 
-    public RegistryFieldReader(ByteBuffer buffer, TextPool texts) {
+    public RegistryFieldReader(ByteBuffer buffer, StringPool stringPool) {
         super(buffer);
-        this.texts = texts;
+        this.stringPool = stringPool;
     }
 
     @Override
     public String text() {
-        return texts.shared(super.text());
+        return stringPool.intern(super.text());
     }
 
     public SortedMap<String, String> map() {
@@ -35,16 +35,16 @@ public final class RegistryFieldReader extends FieldReader {
         for (int i = 0; i < entries.length; i++) {
             entries[i] = text();
         }
-        return CompactMap.of(entries);
+        return CompactStringMap.of(entries);
     }
 
-    public @Nullable InstanceStatus statusOrNull() {
+    public @Nullable ServiceInstanceStatus statusOrNull() {
         long number = number();
-        return number == 0 ? null : StatusNumbers.statusOf(number);
+        return number == 0 ? null : InstanceStatusCodec.statusOf(number);
     }
 
-    public InstanceStatus status() {
-        return StatusNumbers.statusOf(number());
+    public ServiceInstanceStatus status() {
+        return InstanceStatusCodec.statusOf(number());
     }
 
     public Endpoint endpoint() {
@@ -52,9 +52,9 @@ public final class RegistryFieldReader extends FieldReader {
         return new Endpoint(number, flag());
     }
 
-    public Lease lease() {
+    public LeaseTerms lease() {
         int intervalMs = (int) number();
-        return new Lease(intervalMs, (int) number());
+        return new LeaseTerms(intervalMs, (int) number());
     }
 
     public InstanceKey key() {

@@ -1,10 +1,10 @@
 package io.mainstay.registry.command;
 
 import io.mainstay.common.FieldWriter;
-import io.mainstay.registry.api.Instance.Endpoint;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
 
 import org.jspecify.annotations.Nullable;
 
@@ -45,15 +45,15 @@ public final class RegistryFieldWriter extends FieldWriter {
         return this;
     }
 
-    public RegistryFieldWriter status(@Nullable InstanceStatus status) {
-        return number(status == null ? 0 : StatusNumbers.numberOf(status));
+    public RegistryFieldWriter status(@Nullable ServiceInstanceStatus status) {
+        return number(status == null ? 0 : InstanceStatusCodec.numberOf(status));
     }
 
     public RegistryFieldWriter endpoint(Endpoint endpoint) {
         return number(endpoint.number()).flag(endpoint.enabled());
     }
 
-    public RegistryFieldWriter lease(Lease lease) {
+    public RegistryFieldWriter lease(LeaseTerms lease) {
         return number(lease.intervalMs()).number(lease.durationMs());
     }
 

@@ -5,14 +5,14 @@ package io.mainstay.registry.lease;
 /// @param expected instances that should have beaten
 /// @param silent those of them that did not
 /// @param servicesWithSilent services that have such instances
-public record LeaseCounts(int expected, int silent, int servicesWithSilent) {
+public record LeaseCounts(int expected, int missing, int servicesWithMissing) {
 
     public static final LeaseCounts NONE = new LeaseCounts(0, 0, 0);
 
-    public LeaseCounts and(LeaseCounts other) {
+    public LeaseCounts plus(LeaseCounts other) {
         return new LeaseCounts(
                 expected + other.expected,
-                silent + other.silent,
-                servicesWithSilent + other.servicesWithSilent);
+                missing + other.missing,
+                servicesWithMissing + other.servicesWithMissing);
     }
 }

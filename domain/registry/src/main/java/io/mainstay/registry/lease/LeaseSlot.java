@@ -1,11 +1,11 @@
 package io.mainstay.registry.lease;
 
-import io.mainstay.registry.api.Holder;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.LeaseHolder;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.Lease;
-import io.mainstay.registry.api.Origin;
-import io.mainstay.registry.lease.Probe.Verdict;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.lease.InstanceProbe.ProbeResult;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -17,22 +17,22 @@ import java.util.Set;
 /// other is atomic, so a beat either comes before (and the eviction does not happen) or is told to register again.
 public final class LeaseSlot {
     /// Key of the metadata that names the machine an instance runs on, where addresses do not tell.
-    public static final String MACHINE = "mainstay.machine";
+    public static final String MACHINE_METADATA_KEY = "mainstay.machine";
 
     /// In place of a last beat.
     public static final long EVICTING = Long.MIN_VALUE;
 
     private static final long NANOS = 1_000_000L;
-    private static final long LEAST_CREDIT_NANOS = 10_000 * NANOS;
+    private static final long MIN_CREDIT_NANOS = 10_000 * NANOS;
 
-    private static final VarHandle LAST_BEAT;
-    private static final VarHandle BEATS;
+    private static final VarHandle LAST_HEARTBEAT;
+    private static final VarHandle HEARTBEATS;
 
     static {
         try {
             MethodHandles.Lookup lookup = MethodHandles.lookup();
-            LAST_BEAT = lookup.findVarHandle(LeaseSlot.class, "lastBeat", long.class);
-            BEATS = lookup.findVarHandle(LeaseSlot.class, "beats", long.class);
+            LAST_HEARTBEAT = lookup.findVarHandle(LeaseSlot.class, "lastBeat", long.class);
+            HEARTBEATS = lookup.findVarHandle(LeaseSlot.class, "beats", long.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }
@@ -44,53 +44,53 @@ public final class LeaseSlot {
     private final long intervalNanos;
     private final long durationNanos;
     private final String machine;
-    private final String claimed;
+    private final String declaredAddress;
 
-    private volatile long lastBeat;
+    private volatile long lastHeartbeat;
 
     // Who spoke for the instance, when, and when it was last spoken for after a beat was overdue.
-    private volatile Origin origin = Origin.UNKNOWN;
-    private volatile long spokenAt;
-    private volatile long backAt;
+    private volatile ClientOrigin origin = ClientOrigin.UNKNOWN;
+    private volatile long lastContactAt;
+    private volatile long recoveredAt;
 
     // When another node took it over from a session, and the node of that session; 0 if none did.
     private volatile long movedAt;
     private volatile int movedFrom;
 
-    private volatile boolean isToBeTold;
+    private volatile boolean forwardPending;
 
     @SuppressWarnings("unused") // through BEATS
-    private long beats;
+    private long heartbeats;
 
     // Stall credit, see creditNanos.
-    private long stallTime;
-    private long backOff;
-    private long creditFrom;
-    private long creditBeats;
-    private int creditEndsAfterBeats;
+    private long stallCreditNanos;
+    private long backoffCreditNanos;
+    private long creditGrantedAt;
+    private long heartbeatsAtCredit;
+    private int creditEndsAfterHeartbeats;
 
     // Judgement. The beat that was the last when it was made; a newer beat voids it.
-    boolean condemned;
+    boolean confirmedDead;
     boolean probing;
-    long condemnedBeat;
-    long heldSince;
+    long confirmedDeadHeartbeat;
+    long suspendedSince;
     long probedAt;
-    boolean isHeld;
+    boolean isSuspended;
     boolean probed;
-    volatile String held = "";
+    volatile String suspendReason = "";
 
-    public LeaseSlot(Instance instance, long nowNanos) {
-        Lease lease = instance.lease();
+    public LeaseSlot(RegisteredInstance instance, long nowNanos) {
+        LeaseTerms lease = instance.lease();
         this.key = instance.key();
         this.registration = instance.registration();
         this.ownerStampMs = instance.ownerStampMs();
-        this.machine = instance.metadata().getOrDefault(MACHINE, "");
-        this.claimed = instance.ip().isEmpty() ? instance.host() : instance.ip();
+        this.machine = instance.metadata().getOrDefault(MACHINE_METADATA_KEY, "");
+        this.declaredAddress = instance.ip().isEmpty() ? instance.host() : instance.ip();
         this.intervalNanos = lease.intervalMs() * NANOS;
         this.durationNanos = lease.durationMs() * NANOS;
-        this.lastBeat = nowNanos;
-        this.spokenAt = nowNanos;
-        this.backAt = nowNanos - 2 * intervalNanos;
+        this.lastHeartbeat = nowNanos;
+        this.lastContactAt = nowNanos;
+        this.recoveredAt = nowNanos - 2 * intervalNanos;
     }
 
     public InstanceKey key() {
@@ -106,24 +106,24 @@ public final class LeaseSlot {
     }
 
     /// Beats since the lease is kept here; a few may be lost if two come at the same moment.
-    public long beats() {
-        return (long) BEATS.getOpaque(this);
+    public long heartbeats() {
+        return (long) HEARTBEATS.getOpaque(this);
     }
 
     /// Why the eviction is held, empty if it is not. Any thread.
-    public String held() {
-        return held;
+    public String suspendReason() {
+        return suspendReason;
     }
 
     /// A beat, which another node may have heard before the last one here; false if an eviction is under way. Any thread, no lock.
-    public boolean beat(long nowNanos) {
+    public boolean renew(long nowNanos) {
         while (true) {
-            long before = lastBeat;
+            long before = lastHeartbeat;
             if (before == EVICTING) {
                 return false;
             }
-            if (LAST_BEAT.compareAndSet(this, before, later(before, nowNanos))) {
-                BEATS.setOpaque(this, (long) BEATS.getOpaque(this) + 1);
+            if (LAST_HEARTBEAT.compareAndSet(this, before, later(before, nowNanos))) {
+                HEARTBEATS.setOpaque(this, (long) HEARTBEATS.getOpaque(this) + 1);
                 return true;
             }
         }
@@ -137,19 +137,19 @@ public final class LeaseSlot {
     ///
     /// @param node raft id of the node that heard it
     /// @param atNanos when it did
-    public void heardFrom(Origin speaker, int node, long atNanos) {
-        if (atNanos - dueNanos(spokenAt) > 0) {
-            backAt = atNanos;
+    public void recordOrigin(ClientOrigin sender, int node, long atNanos) {
+        if (atNanos - dueNanos(lastContactAt) > 0) {
+            recoveredAt = atNanos;
         }
-        if (origin.is(speaker, node)) {
-            spokenAt = later(spokenAt, atNanos);
+        if (origin.matches(sender, node)) {
+            lastContactAt = later(lastContactAt, atNanos);
             return;
         }
         synchronized (this) {
-            Holder before = origin.holder();
-            if (origin != Origin.UNKNOWN && before.node() != node) {
+            LeaseHolder before = origin.holder();
+            if (origin != ClientOrigin.UNKNOWN && before.node() != node) {
                 // A word that comes late, or again, also when the node that spoke since is gone.
-                if (atNanos - spokenAt < 0) {
+                if (atNanos - lastContactAt < 0) {
                     return;
                 }
                 if (before.node() != 0 && !before.session().isEmpty()) {
@@ -157,57 +157,57 @@ public final class LeaseSlot {
                     movedFrom = before.node();
                 }
             }
-            origin = speaker.at(node);
-            spokenAt = atNanos;
+            origin = sender.withNode(node);
+            lastContactAt = atNanos;
         }
     }
 
     /// Whoever held the lease of the former registration holds this one.
-    void follow(LeaseSlot former) {
-        origin = former.origin;
-        spokenAt = former.spokenAt;
-        backAt = former.backAt;
-        movedAt = former.movedAt;
-        movedFrom = former.movedFrom;
+    void inheritHolder(LeaseSlot previous) {
+        origin = previous.origin;
+        lastContactAt = previous.lastContactAt;
+        recoveredAt = previous.recoveredAt;
+        movedAt = previous.movedAt;
+        movedFrom = previous.movedFrom;
     }
 
     /// Whether all that was heard last may be beats that waited in a socket which the client has left since: they came at once, after a silence.
     public boolean mayBeStale() {
-        return spokenAt - dueNanos(backAt) < 0;
+        return lastContactAt - dueNanos(recoveredAt) < 0;
     }
 
     /// Whether its beats may come through one of `nodes`: the one that heard it last, or the one before while the last has heard no more than a moment's worth.
-    boolean mayBeatAt(Set<Integer> nodes) {
+    boolean maySendVia(Set<Integer> nodes) {
         return nodes.contains(node())
-                || nodes.contains(movedFrom) && spokenAt - dueNanos(movedAt) < 0;
+                || nodes.contains(movedFrom) && lastContactAt - dueNanos(movedAt) < 0;
     }
 
     /// The node that heard it is gone: whoever speaks next holds the lease.
-    void leaveNode() {
-        origin = origin.at(0);
+    void clearNode() {
+        origin = origin.withNode(0);
         movedFrom = 0;
     }
 
     /// Whether the end of a session is the end of this instance. Where another node took it over a moment ago, words of the two may have crossed: then the next
     /// beat or the end of the lease tells.
-    public boolean endsWith(Holder session, long nowNanos) {
+    public boolean endsWith(LeaseHolder session, long nowNanos) {
         return origin.holder().equals(session)
                 && !(movedFrom != 0 && nowNanos - dueNanos(movedAt) < 0);
     }
 
     /// Whether other nodes are to be told of a beat for the first time since [#told].
-    public boolean tell() {
-        if (isToBeTold) {
+    public boolean markForForwarding() {
+        if (forwardPending) {
             return false;
         }
-        isToBeTold = true;
+        forwardPending = true;
         return true;
     }
 
     /// The next beat is to be told again. When the last one was, to be asked for after this; [#EVICTING] if it is being evicted.
-    public long told() {
-        isToBeTold = false;
-        return lastBeat;
+    public long takeForForwarding() {
+        forwardPending = false;
+        return lastHeartbeat;
     }
 
     /// Raft id of the node that hears it; 0 if that is not known.
@@ -216,7 +216,7 @@ public final class LeaseSlot {
     }
 
     /// Where the last beat or the registration came from.
-    public Origin origin() {
+    public ClientOrigin origin() {
         return origin;
     }
 
@@ -231,138 +231,138 @@ public final class LeaseSlot {
     }
 
     /// The address that the instance gives itself.
-    String claimed() {
-        return claimed;
+    String declaredAddress() {
+        return declaredAddress;
     }
 
     /// When the beat after `beatNanos` was due at the latest.
-    long dueNanos(long beatNanos) {
-        return beatNanos + intervalNanos + intervalNanos / 2;
+    long dueNanos(long heartbeatNanos) {
+        return heartbeatNanos + intervalNanos + intervalNanos / 2;
     }
 
     /// Gives a whole new lease; also takes back an eviction that did not happen.
-    public void grace(long nowNanos) {
-        lastBeat = nowNanos;
-        condemned = false;
-        release();
+    public void restartLease(long nowNanos) {
+        lastHeartbeat = nowNanos;
+        confirmedDead = false;
+        clearSuspension();
     }
 
-    public boolean evicting() {
-        return lastBeat == EVICTING;
+    public boolean isEvicting() {
+        return lastHeartbeat == EVICTING;
     }
 
     /// Milliseconds since the last beat. Any thread.
     public long ageMs(long nowNanos) {
-        long last = lastBeat;
+        long last = lastHeartbeat;
         return last == EVICTING ? durationNanos / NANOS : (nowNanos - last) / NANOS;
     }
 
     /// Milliseconds until the lease ends, without credit. Any thread.
-    public long leftMs(long nowNanos) {
+    public long remainingMs(long nowNanos) {
         return durationNanos / NANOS - ageMs(nowNanos);
     }
 
     /// What one look at a slot says; `lastBeat` is the beat that it is about.
-    record Look(long lastBeat, boolean overdue, boolean silent) {}
+    record State(long lastHeartbeat, boolean expired, boolean missing) {}
 
     /// Null if an eviction is under way.
     @org.jspecify.annotations.Nullable
-    Look look(long nowNanos) {
-        long last = lastBeat;
+    State inspect(long nowNanos) {
+        long last = lastHeartbeat;
         if (last == EVICTING) {
             return null;
         }
-        long silence = nowNanos - last;
-        if (silence <= silentAfterNanos()) {
-            return new Look(last, false, false);
+        long idleNanos = nowNanos - last;
+        if (idleNanos <= missingAfterNanos()) {
+            return new State(last, false, false);
         }
-        silence -= creditNanos(nowNanos);
-        return new Look(last, silence > durationNanos, silence > silentAfterNanos());
+        idleNanos -= creditNanos(nowNanos);
+        return new State(last, idleNanos > durationNanos, idleNanos > missingAfterNanos());
     }
 
     /// True without allocation if nothing is wrong with this lease.
-    boolean quiet(long nowNanos) {
-        long last = lastBeat;
-        return last != EVICTING && nowNanos - last <= silentAfterNanos();
+    boolean isHealthy(long nowNanos) {
+        long last = lastHeartbeat;
+        return last != EVICTING && nowNanos - last <= missingAfterNanos();
     }
 
     /// Missing comes before overdue, so that when the first of many leases ends, the others that fell silent with it are counted.
-    private long silentAfterNanos() {
+    private long missingAfterNanos() {
         long before = Math.max(durationNanos - intervalNanos, intervalNanos + intervalNanos / 2);
         return Math.min(durationNanos, before);
     }
 
-    boolean beginEviction(long seenBeat) {
-        return LAST_BEAT.compareAndSet(this, seenBeat, EVICTING);
+    boolean beginEviction(long seenHeartbeat) {
+        return LAST_HEARTBEAT.compareAndSet(this, seenHeartbeat, EVICTING);
     }
 
     /// A whole new lease after the server was away for `awayNanos`, with credit for those who backed off meanwhile.
-    public void graceAfter(long awayNanos, long nowNanos) {
-        grace(nowNanos);
-        stallTime = 0;
-        backOff = 0;
-        credit(0, awayNanos, nowNanos);
+    public void restartLeaseAfterOutage(long outageNanos, long nowNanos) {
+        restartLease(nowNanos);
+        stallCreditNanos = 0;
+        backoffCreditNanos = 0;
+        grantCredit(0, outageNanos, nowNanos);
     }
 
     /// The server did not read beats for `stallNanos`: that time does not count as silence.
-    void stalled(long stallNanos, long nowNanos) {
-        credit(stallNanos, stallNanos, nowNanos);
+    void creditStall(long stallNanos, long nowNanos) {
+        grantCredit(stallNanos, stallNanos, nowNanos);
     }
 
     /// A stall S longer than the interval h lets stock clients time out and back off, so they get min(10 h, 2 S + 2 h) on top;
     /// several stalls add up to 10 h. Credit ends when beats come regularly again, or after max(10 h, 10 s).
-    private void credit(long notCounted, long stallNanos, long nowNanos) {
+    private void grantCredit(long excludedNanos, long stallNanos, long nowNanos) {
         creditNanos(nowNanos);
         boolean backsOff = stallNanos > intervalNanos;
         long granted = backsOff ? 2 * stallNanos + 2 * intervalNanos : 0;
-        stallTime += notCounted;
-        backOff = Math.min(10 * intervalNanos, backOff + granted);
-        creditFrom = nowNanos;
-        creditBeats = beats();
-        creditEndsAfterBeats = backOff > 0 ? 3 : 1;
+        stallCreditNanos += excludedNanos;
+        backoffCreditNanos = Math.min(10 * intervalNanos, backoffCreditNanos + granted);
+        creditGrantedAt = nowNanos;
+        heartbeatsAtCredit = heartbeats();
+        creditEndsAfterHeartbeats = backoffCreditNanos > 0 ? 3 : 1;
     }
 
     private long creditNanos(long nowNanos) {
-        long sum = stallTime + backOff;
+        long sum = stallCreditNanos + backoffCreditNanos;
         if (sum != 0
-                && (nowNanos - creditFrom > Math.max(10 * intervalNanos, LEAST_CREDIT_NANOS)
-                        || beats() - creditBeats >= creditEndsAfterBeats)) {
-            stallTime = 0;
-            backOff = 0;
+                && (nowNanos - creditGrantedAt > Math.max(10 * intervalNanos, MIN_CREDIT_NANOS)
+                        || heartbeats() - heartbeatsAtCredit >= creditEndsAfterHeartbeats)) {
+            stallCreditNanos = 0;
+            backoffCreditNanos = 0;
             return 0;
         }
         return sum;
     }
 
-    void condemn() {
-        condemned = true;
-        condemnedBeat = lastBeat;
+    void confirmDead() {
+        confirmedDead = true;
+        confirmedDeadHeartbeat = lastHeartbeat;
     }
 
-    boolean condemnedStill(long seenBeat) {
-        condemned = condemned && condemnedBeat == seenBeat;
-        return condemned;
+    boolean isConfirmedDead(long seenHeartbeat) {
+        confirmedDead = confirmedDead && confirmedDeadHeartbeat == seenHeartbeat;
+        return confirmedDead;
     }
 
-    void hold(long nowNanos, String why) {
-        if (!isHeld) {
-            isHeld = true;
-            heldSince = nowNanos;
+    void suspendEviction(long nowNanos, String reason) {
+        if (!isSuspended) {
+            isSuspended = true;
+            suspendedSince = nowNanos;
         }
-        held = why;
+        suspendReason = reason;
     }
 
-    void release() {
-        isHeld = false;
-        if (!held.isEmpty()) {
-            held = "";
+    void clearSuspension() {
+        isSuspended = false;
+        if (!suspendReason.isEmpty()) {
+            suspendReason = "";
         }
     }
 
-    void answered(Verdict verdict) {
+    void onProbeResult(ProbeResult verdict) {
         probing = false;
-        if (verdict == Verdict.REFUSED && isHeld) {
-            condemn();
+        if (verdict == ProbeResult.REFUSED && isSuspended) {
+            confirmDead();
         }
     }
 }

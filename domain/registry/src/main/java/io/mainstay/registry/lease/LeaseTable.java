@@ -1,6 +1,6 @@
 package io.mainstay.registry.lease;
 
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegistryView.Kind;
 import io.mainstay.registry.state.AppliedChanges;
@@ -56,10 +56,10 @@ public final class LeaseTable implements AppliedChanges.Sink {
         return last.values();
     }
 
-    private void put(Instance instance) {
+    private void put(RegisteredInstance instance) {
         InstanceKey key = instance.key();
-        LeaseSlot held = slots.get(key);
-        if (held != null && held.registration() == instance.registration()) {
+        LeaseSlot existing = slots.get(key);
+        if (existing != null && existing.registration() == instance.registration()) {
             return;
         }
         LeaseSlot slot = new LeaseSlot(instance, nanoTime.getAsLong());
@@ -68,8 +68,8 @@ public final class LeaseTable implements AppliedChanges.Sink {
                         name -> new ServiceLeases(name, new ConcurrentSkipListMap<>()))
                 .byInstanceId()
                 .put(key.instanceId(), slot);
-        if (held != null) {
-            slot.follow(held);
+        if (existing != null) {
+            slot.inheritHolder(existing);
         }
         slots.put(key, slot);
     }

@@ -23,36 +23,36 @@ public record ProtectionConfig(
         int globalMin,
         double clearRatio,
         long clearAfterMs,
-        long maxHoldMs,
+        long maxSuspendMs,
         int probeConcurrency,
-        long probeAgainMs) {
+        long probeIntervalMs) {
 
     public static final ProtectionConfig DEFAULT =
             new ProtectionConfig(true, 0.5, 4, 2, 0.15, 10, 0.05, 10_000, 300_000, 64, 10_000);
 
     public ProtectionConfig withEnabled(boolean on) {
-        return with(on, serviceRatio, serviceMin, globalRatio, globalMin, maxHoldMs);
+        return with(on, serviceRatio, serviceMin, globalRatio, globalMin, maxSuspendMs);
     }
 
     /// With thresholds that an operator set; the rest stays.
     public ProtectionConfig with(
             boolean on,
-            double wantedServiceRatio,
-            int wantedServiceMin,
-            double wantedGlobalRatio,
-            int wantedGlobalMin,
-            long wantedMaxHoldMs) {
+            double newServiceRatio,
+            int newServiceMin,
+            double newGlobalRatio,
+            int newGlobalMin,
+            long newMaxSuspendMs) {
         return new ProtectionConfig(
                 on,
-                wantedServiceRatio,
-                wantedServiceMin,
+                newServiceRatio,
+                newServiceMin,
                 smallServiceMin,
-                wantedGlobalRatio,
-                wantedGlobalMin,
+                newGlobalRatio,
+                newGlobalMin,
                 clearRatio,
                 clearAfterMs,
-                wantedMaxHoldMs,
+                newMaxSuspendMs,
                 probeConcurrency,
-                probeAgainMs);
+                probeIntervalMs);
     }
 }

@@ -1,7 +1,7 @@
 package io.mainstay.registry.push;
 
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.state.AppliedChanges;
 import io.mainstay.registry.state.ServiceName;
 
@@ -30,18 +30,18 @@ import java.util.function.Function;
 public final class PushEngine implements AppliedChanges.Sink {
 
     /// Selectors of one service at a time: each is filtered and encoded for itself.
-    public static final int SELECTORS = 256;
+    public static final int MAX_SELECTORS = 256;
 
-    private static final long NOTHING_NANOS = 1_000_000_000L;
+    private static final long IDLE_WAIT_NANOS = 1_000_000_000L;
 
     private final Clock clock;
-    private final Function<ServiceName, ServiceView> present;
+    private final Function<ServiceName, ServiceInstancesView> currentView;
     private final Runnable wake;
-    private final Budget budget;
+    private final PushRateLimiter rateLimiter;
     private final ConcurrentHashMap<ServiceName, ServiceChannel> channels =
             new ConcurrentHashMap<>();
     private final Queue<ServiceChannel> changed = new ConcurrentLinkedQueue<>();
-    private final Queue<Subscription> catchingUp = new ConcurrentLinkedQueue<>();
+    private final Queue<PushSubscription> catchingUp = new ConcurrentLinkedQueue<>();
     private final LongAdder pushes = new LongAdder();
     private final LongAdder full = new LongAdder();
     private final LongAdder merged = new LongAdder();
@@ -49,8 +49,8 @@ public final class PushEngine implements AppliedChanges.Sink {
     private final LongAdder waits = new LongAdder();
 
     // Of the push thread.
-    private final List<ServiceChannel> gathering = new ArrayList<>();
-    private final Deque<Subscription> due = new ArrayDeque<>();
+    private final List<ServiceChannel> batching = new ArrayList<>();
+    private final Deque<PushSubscription> due = new ArrayDeque<>();
 
     /// @param present the view of a service as it is now; of one without instances an empty one at a revision that is not
     ///     behind its end
@@ -58,13 +58,13 @@ public final class PushEngine implements AppliedChanges.Sink {
     /// @param wake lets the push thread call [#turn]; any thread calls it
     public PushEngine(
             Clock clock,
-            Function<ServiceName, ServiceView> present,
+            Function<ServiceName, ServiceInstancesView> currentView,
             long bytesPerSecond,
             Runnable wake) {
         this.clock = clock;
-        this.present = present;
+        this.currentView = currentView;
         this.wake = wake;
-        this.budget = new Budget(bytesPerSecond, clock.nanoTime());
+        this.rateLimiter = new PushRateLimiter(bytesPerSecond, clock.nanoTime());
     }
 
     /// Subscribes; the first push comes soon and says where the subscriber stands, also if nothing changed.
@@ -72,49 +72,49 @@ public final class PushEngine implements AppliedChanges.Sink {
     /// @param revision that the subscriber has under this selector, of this cluster; 0 if none
     /// @param who for people
     /// @return `null` if the service has [#SELECTORS] other selectors
-    public @Nullable Subscription subscribe(
+    public @Nullable PushSubscription subscribe(
             String namespace,
             String service,
-            Selector selector,
+            InstanceSelector selector,
             long revision,
-            String who,
-            Subscriber subscriber) {
+            String clientName,
+            PushSubscriber subscriber) {
         ServiceName name = new ServiceName(namespace, service);
-        AtomicReference<@Nullable Subscription> made = new AtomicReference<>();
+        AtomicReference<@Nullable PushSubscription> created = new AtomicReference<>();
         channels.compute(
                 name,
-                (absent, held) -> {
+                (absent, existing) -> {
                     ServiceChannel channel =
-                            held != null
-                                    ? held
+                            existing != null
+                                    ? existing
                                     : new ServiceChannel(
-                                            absent, present.apply(absent), clock, this::queue);
+                                            absent, currentView.apply(absent), clock, this::enqueue);
                     SelectionFeed feed = channel.feed(selector);
                     if (feed != null) {
-                        Subscription subscription =
-                                new Subscription(
+                        PushSubscription subscription =
+                                new PushSubscription(
                                         this,
                                         feed,
                                         subscriber,
-                                        who,
+                                        clientName,
                                         Math.max(0, revision),
                                         clock.nanoTime());
                         feed.subscriptions().add(subscription);
-                        made.set(subscription);
+                        created.set(subscription);
                     }
                     return channel;
                 });
-        Subscription subscription = made.get();
+        PushSubscription subscription = created.get();
         if (subscription != null) {
             // What was applied before the channel could be seen is seen now.
-            subscription.feed().channel().offer(present.apply(name));
-            catchUp(subscription);
+            subscription.feed().channel().offer(currentView.apply(name));
+            scheduleCatchUp(subscription);
         }
         return subscription;
     }
 
-    boolean select(Subscription subscription, Selector selector) {
-        AtomicBoolean taken = new AtomicBoolean();
+    boolean select(PushSubscription subscription, InstanceSelector selector) {
+        AtomicBoolean accepted = new AtomicBoolean();
         channels.computeIfPresent(
                 subscription.name(),
                 (name, channel) -> {
@@ -122,21 +122,21 @@ public final class PushEngine implements AppliedChanges.Sink {
                     SelectionFeed feed = subscription.isClosed() ? null : channel.feed(selector);
                     if (feed != null) {
                         feed.subscriptions().add(subscription);
-                        subscription.aimAt(feed, clock.nanoTime());
+                        subscription.switchFeed(feed, clock.nanoTime());
                         if (feed != old) {
                             channel.remove(old, subscription);
                         }
-                        taken.set(true);
+                        accepted.set(true);
                     }
                     return channel;
                 });
-        if (taken.get()) {
-            catchUp(subscription);
+        if (accepted.get()) {
+            scheduleCatchUp(subscription);
         }
-        return taken.get();
+        return accepted.get();
     }
 
-    void remove(Subscription subscription) {
+    void remove(PushSubscription subscription) {
         channels.computeIfPresent(
                 subscription.name(),
                 (name, channel) -> {
@@ -147,7 +147,7 @@ public final class PushEngine implements AppliedChanges.Sink {
 
     @Override
     public void applied(AppliedChanges applied) {
-        for (ServiceView view : applied.services()) {
+        for (ServiceInstancesView view : applied.services()) {
             ServiceChannel channel =
                     channels.get(new ServiceName(view.namespace(), view.service()));
             if (channel != null) {
@@ -156,73 +156,73 @@ public final class PushEngine implements AppliedChanges.Sink {
         }
     }
 
-    private void queue(ServiceChannel channel) {
+    private void enqueue(ServiceChannel channel) {
         changed.add(channel);
         wake.run();
     }
 
-    void catchUp(Subscription subscription) {
+    void scheduleCatchUp(PushSubscription subscription) {
         catchingUp.add(subscription);
         wake.run();
     }
 
-    void sent(Delta delta, int sentBytes) {
+    void onSent(ServiceDelta delta, int sentBytes) {
         pushes.increment();
         full.add(delta.full() ? 1 : 0);
         merged.add(!delta.full() && delta.rounds() > 1 ? 1 : 0);
         bytes.add(sentBytes);
-        budget.spend(sentBytes);
+        rateLimiter.consume(sentBytes);
     }
 
-    void waiting() {
+    void onSubscriberBlocked() {
         waits.increment();
     }
 
     /// Does what is due; returns the nanoseconds until it wants to be called again. One thread only.
-    public long turn() {
+    public long runOnce() {
         for (ServiceChannel next = changed.poll(); next != null; next = changed.poll()) {
-            gathering.add(next);
+            batching.add(next);
         }
-        for (Subscription next = catchingUp.poll(); next != null; next = catchingUp.poll()) {
+        for (PushSubscription next = catchingUp.poll(); next != null; next = catchingUp.poll()) {
             due.addLast(next);
         }
-        long wait = spend();
-        if (wait > 0) {
-            return wait;
+        long waitNanos = pushDue();
+        if (waitNanos > 0) {
+            return waitNanos;
         }
         long now = clock.nanoTime();
-        wait = NOTHING_NANOS;
-        for (int i = 0; i < gathering.size(); ) {
-            ServiceChannel channel = gathering.get(i);
-            long pause = channel.pacing().waitNanos(now);
-            if (pause > 0) {
-                wait = Math.min(wait, pause);
+        waitNanos = IDLE_WAIT_NANOS;
+        for (int i = 0; i < batching.size(); ) {
+            ServiceChannel channel = batching.get(i);
+            long delayNanos = channel.pacer().waitNanos(now);
+            if (delayNanos > 0) {
+                waitNanos = Math.min(waitNanos, delayNanos);
                 i++;
                 continue;
             }
-            gathering.remove(i);
-            channel.taken();
-            long began = clock.nanoTime();
+            batching.remove(i);
+            channel.onDequeued();
+            long startNanos = clock.nanoTime();
             for (SelectionFeed feed : channel.feeds()) {
-                if (feed.round()) {
+                if (feed.startRound()) {
                     due.addAll(feed.subscriptions());
                 }
             }
-            long blocked = spend();
-            channel.pacing().pushed(began, clock.nanoTime());
-            if (blocked > 0) {
-                return blocked;
+            long throttleNanos = pushDue();
+            channel.pacer().onRoundCompleted(startNanos, clock.nanoTime());
+            if (throttleNanos > 0) {
+                return throttleNanos;
             }
         }
-        return wait;
+        return waitNanos;
     }
 
     /// Tells those who are due as far as the budget goes; returns the nanoseconds until it goes further, 0 if all are told.
-    private long spend() {
+    private long pushDue() {
         while (!due.isEmpty()) {
-            long wait = budget.waitNanos(clock.nanoTime());
-            if (wait > 0) {
-                return wait;
+            long waitNanos = rateLimiter.waitNanos(clock.nanoTime());
+            if (waitNanos > 0) {
+                return waitNanos;
             }
             due.removeFirst().advance();
         }
@@ -232,19 +232,19 @@ public final class PushEngine implements AppliedChanges.Sink {
     /// @param subscriptions of what was asked for
     /// @param behind of them, those that have not been told what there is
     /// @param first those that are behind for longest first, as many as were asked for
-    public record Listed(long subscriptions, long behind, List<Subscription> first) {}
+    public record SubscriptionListing(long subscriptions, long behind, List<PushSubscription> slowest) {}
 
     /// Subscriptions of a namespace.
     ///
     /// @param service empty for every service
     /// @param most longer lists are cut
-    public Listed subscriptions(String namespace, String service, int most) {
-        record Lag(long nanos, Subscription subscription) {}
+    public SubscriptionListing subscriptions(String namespace, String service, int max) {
+        record Lag(long nanos, PushSubscription subscription) {}
         Comparator<Lag> order =
                 Comparator.comparingLong(Lag::nanos)
                         .reversed()
                         .thenComparing(lag -> lag.subscription().name())
-                        .thenComparing(lag -> lag.subscription().who());
+                        .thenComparing(lag -> lag.subscription().clientName());
         PriorityQueue<Lag> found = new PriorityQueue<>(order.reversed());
         long all = 0;
         long behind = 0;
@@ -252,18 +252,18 @@ public final class PushEngine implements AppliedChanges.Sink {
             if (channel.name().namespace().equals(namespace)
                     && (service.isEmpty() || channel.name().service().equals(service))) {
                 for (SelectionFeed feed : channel.feeds()) {
-                    for (Subscription subscription : feed.subscriptions()) {
+                    for (PushSubscription subscription : feed.subscriptions()) {
                         all++;
-                        behind += subscription.behind() ? 1 : 0;
-                        found.add(new Lag(subscription.behindNanos(), subscription));
-                        if (found.size() > most) {
+                        behind += subscription.isBehind() ? 1 : 0;
+                        found.add(new Lag(subscription.lagNanos(), subscription));
+                        if (found.size() > max) {
                             found.remove();
                         }
                     }
                 }
             }
         }
-        return new Listed(
+        return new SubscriptionListing(
                 all, behind, found.stream().sorted(order).map(Lag::subscription).toList());
     }
 
@@ -293,10 +293,10 @@ public final class PushEngine implements AppliedChanges.Sink {
         long lagNanos = 0;
         for (ServiceChannel channel : channels.values()) {
             for (SelectionFeed feed : channel.feeds()) {
-                for (Subscription subscription : feed.subscriptions()) {
+                for (PushSubscription subscription : feed.subscriptions()) {
                     subscriptions++;
-                    behind += subscription.behind() ? 1 : 0;
-                    lagNanos = Math.max(lagNanos, subscription.behindNanos());
+                    behind += subscription.isBehind() ? 1 : 0;
+                    lagNanos = Math.max(lagNanos, subscription.lagNanos());
                 }
             }
         }

@@ -1,7 +1,7 @@
 package io.mainstay.registry.push;
 
-import io.mainstay.registry.api.Instance;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstancesView;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,59 +23,59 @@ import java.util.concurrent.ConcurrentHashMap;
 final class SelectionFeed {
 
     /// Rounds that are remembered. A subscriber that is further behind gets everything.
-    static final int REMEMBERED = 32;
+    static final int MAX_ROUNDS = 32;
 
     /// Ids in these rounds, or as many as instances if these are more: a delta of more is not smaller than everything.
-    private static final int REMEMBERED_IDS = 64;
+    private static final int MAX_RETAINED_IDS = 64;
 
     /// A delta with more entries than this share of the selection is not smaller than everything.
-    private static final double WORTH_A_DELTA = 0.5;
+    private static final double MAX_DELTA_RATIO = 0.5;
 
     /// An id whose instance came, went or changed.
     ///
     /// @param was it was there before
-    private record Change(String id, boolean was) {}
+    private record Change(String id, boolean existedBefore) {}
 
     /// What led from one revision to the next.
-    private record Round(long from, List<Change> changes) {}
+    private record Round(long fromRevision, List<Change> changes) {}
 
     private final ServiceChannel channel;
-    private final Selector selector;
-    private final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
+    private final InstanceSelector selector;
+    private final Set<PushSubscription> subscriptions = ConcurrentHashMap.newKeySet();
     private final Deque<Round> rounds = new ArrayDeque<>();
-    private final Map<Long, Delta> deltas = new HashMap<>();
-    private int rememberedIds;
-    private @Nullable Delta everything;
-    private List<Instance> present;
+    private final Map<Long, ServiceDelta> deltas = new HashMap<>();
+    private int retainedIds;
+    private @Nullable ServiceDelta fullUpdate;
+    private List<RegisteredInstance> selected;
 
     /// The service's revision up to which the selection is as it is.
-    private long seen;
+    private long serviceRevision;
 
     private volatile long revision;
 
     /// Of the push thread: the revision of its last round.
-    private long pushed;
+    private long pushedRevision;
 
-    SelectionFeed(ServiceChannel channel, Selector selector) {
+    SelectionFeed(ServiceChannel channel, InstanceSelector selector) {
         this.channel = channel;
         this.selector = selector;
-        ServiceView view = channel.latest();
-        this.present = selector.of(view.instances());
-        this.seen = view.revision();
-        this.revision = seen;
-        this.pushed = seen;
+        ServiceInstancesView view = channel.latest();
+        this.selected = selector.of(view.instances());
+        this.serviceRevision = view.revision();
+        this.revision = serviceRevision;
+        this.pushedRevision = serviceRevision;
     }
 
     ServiceChannel channel() {
         return channel;
     }
 
-    Selector selector() {
+    InstanceSelector selector() {
         return selector;
     }
 
     /// Changed only while the engine holds the service's place among the channels.
-    Set<Subscription> subscriptions() {
+    Set<PushSubscription> subscriptions() {
         return subscriptions;
     }
 
@@ -85,135 +85,135 @@ final class SelectionFeed {
     }
 
     /// Whether there is more than at the last round. Push thread only.
-    synchronized boolean round() {
-        look();
-        boolean more = revision != pushed;
-        pushed = revision;
-        return more;
+    synchronized boolean startRound() {
+        refresh();
+        boolean changed = revision != pushedRevision;
+        pushedRevision = revision;
+        return changed;
     }
 
     /// What leads from `known` to what is selected now: everything if `known` is not known here.
-    synchronized Delta from(long known) {
-        look();
-        reach(known);
-        if (known == revision) {
-            return deltas.computeIfAbsent(known, same -> delta(same, 0, List.of(), List.of()));
+    synchronized ServiceDelta deltaFrom(long knownRevision) {
+        refresh();
+        advanceTo(knownRevision);
+        if (knownRevision == revision) {
+            return deltas.computeIfAbsent(knownRevision, same -> delta(same, 0, List.of(), List.of()));
         }
-        boolean remembered = rounds.stream().anyMatch(round -> round.from() == known);
-        return remembered ? deltas.computeIfAbsent(known, this::merged) : everything();
+        boolean retained = rounds.stream().anyMatch(round -> round.fromRevision() == knownRevision);
+        return retained ? deltas.computeIfAbsent(knownRevision, this::mergeRounds) : fullUpdate();
     }
 
     /// Everything that is selected now, at a revision that is not behind `least` if the service is not.
-    synchronized Delta everything(long least) {
-        look();
-        reach(least);
-        return everything();
+    synchronized ServiceDelta fullUpdate(long minRevision) {
+        refresh();
+        advanceTo(minRevision);
+        return fullUpdate();
     }
 
-    private Delta everything() {
-        Delta made = everything;
-        if (made == null) {
-            made = new Delta(channel.name(), 0, revision, true, 1, present, List.of());
-            everything = made;
+    private ServiceDelta fullUpdate() {
+        ServiceDelta delta = fullUpdate;
+        if (delta == null) {
+            delta = new ServiceDelta(channel.name(), 0, revision, true, 1, selected, List.of());
+            fullUpdate = delta;
         }
-        return made;
+        return delta;
     }
 
-    private void look() {
-        ServiceView view = channel.latest();
-        if (view.revision() <= seen) {
+    private void refresh() {
+        ServiceInstancesView view = channel.latest();
+        if (view.revision() <= serviceRevision) {
             return;
         }
-        seen = view.revision();
-        List<Instance> now = selector.of(view.instances());
-        List<Change> changes = changes(present, now);
+        serviceRevision = view.revision();
+        List<RegisteredInstance> current = selector.of(view.instances());
+        List<Change> changes = diff(selected, current);
         if (!changes.isEmpty()) {
-            move(now, changes, channel.changedNanos());
+            recordRound(current, changes, channel.changedNanos());
         }
     }
 
     /// Somebody knows a revision of the service that changed nothing here: that is this feed's, too, so that nobody goes back.
-    private void reach(long known) {
-        if (known > revision && known <= seen) {
-            move(present, List.of(), channel.nowNanos());
-            channel.queue();
+    private void advanceTo(long knownRevision) {
+        if (knownRevision > revision && knownRevision <= serviceRevision) {
+            recordRound(selected, List.of(), channel.nowNanos());
+            channel.enqueue();
         }
     }
 
-    private void move(List<Instance> now, List<Change> changes, long changedNanos) {
+    private void recordRound(List<RegisteredInstance> current, List<Change> changes, long changedNanos) {
         rounds.addLast(new Round(revision, changes));
-        rememberedIds += changes.size();
-        int most = Math.max(REMEMBERED_IDS, now.size());
-        while (rounds.size() > REMEMBERED || rememberedIds > most) {
-            rememberedIds -= rounds.removeFirst().changes().size();
+        retainedIds += changes.size();
+        int max = Math.max(MAX_RETAINED_IDS, current.size());
+        while (rounds.size() > MAX_ROUNDS || retainedIds > max) {
+            retainedIds -= rounds.removeFirst().changes().size();
         }
-        subscriptions.forEach(subscription -> subscription.fallsBehind(changedNanos));
-        present = now;
+        subscriptions.forEach(subscription -> subscription.markBehind(changedNanos));
+        selected = current;
         deltas.clear();
-        everything = null;
-        revision = seen;
+        fullUpdate = null;
+        revision = serviceRevision;
     }
 
     /// Both lists are in order of instance ids.
-    private static List<Change> changes(List<Instance> old, List<Instance> now) {
+    private static List<Change> diff(List<RegisteredInstance> old, List<RegisteredInstance> current) {
         List<Change> changes = new ArrayList<>();
-        int at = 0;
-        for (Instance instance : now) {
+        int index = 0;
+        for (RegisteredInstance instance : current) {
             String id = id(instance);
-            while (at < old.size() && id(old.get(at)).compareTo(id) < 0) {
-                changes.add(new Change(id(old.get(at++)), true));
+            while (index < old.size() && id(old.get(index)).compareTo(id) < 0) {
+                changes.add(new Change(id(old.get(index++)), true));
             }
-            boolean was = at < old.size() && id(old.get(at)).equals(id);
-            if (!was || old.get(at).revision() != instance.revision()) {
-                changes.add(new Change(id, was));
+            boolean existedBefore = index < old.size() && id(old.get(index)).equals(id);
+            if (!existedBefore || old.get(index).revision() != instance.revision()) {
+                changes.add(new Change(id, existedBefore));
             }
-            at += was ? 1 : 0;
+            index += existedBefore ? 1 : 0;
         }
-        while (at < old.size()) {
-            changes.add(new Change(id(old.get(at++)), true));
+        while (index < old.size()) {
+            changes.add(new Change(id(old.get(index++)), true));
         }
         return changes;
     }
 
-    private Delta merged(long known) {
+    private ServiceDelta mergeRounds(long knownRevision) {
         // By id, whether who is at `known` has it: the first word on it since then says so.
-        TreeMap<String, Boolean> had = new TreeMap<>();
+        TreeMap<String, Boolean> existedById = new TreeMap<>();
         int merged = 0;
         for (Round round : rounds) {
-            if (merged > 0 || round.from() == known) {
+            if (merged > 0 || round.fromRevision() == knownRevision) {
                 merged++;
-                round.changes().forEach(change -> had.putIfAbsent(change.id(), change.was()));
+                round.changes().forEach(change -> existedById.putIfAbsent(change.id(), change.existedBefore()));
             }
         }
-        if (had.size() > 1 && had.size() > WORTH_A_DELTA * present.size()) {
-            return everything();
+        if (existedById.size() > 1 && existedById.size() > MAX_DELTA_RATIO * selected.size()) {
+            return fullUpdate();
         }
-        List<Instance> put = new ArrayList<>();
+        List<RegisteredInstance> put = new ArrayList<>();
         List<String> removed = new ArrayList<>();
-        had.forEach(
-                (id, was) -> {
-                    Instance instance = find(id);
+        existedById.forEach(
+                (id, existedBefore) -> {
+                    RegisteredInstance instance = find(id);
                     if (instance != null) {
                         put.add(instance);
-                    } else if (was) {
+                    } else if (existedBefore) {
                         removed.add(id);
                     }
                 });
-        return delta(known, merged, put, removed);
+        return delta(knownRevision, merged, put, removed);
     }
 
-    private Delta delta(long from, int merged, List<Instance> put, List<String> removed) {
-        return new Delta(channel.name(), from, revision, false, merged, put, removed);
+    private ServiceDelta delta(long from, int merged, List<RegisteredInstance> put, List<String> removed) {
+        return new ServiceDelta(channel.name(), from, revision, false, merged, put, removed);
     }
 
-    private @Nullable Instance find(String id) {
+    private @Nullable RegisteredInstance find(String id) {
         int low = 0;
-        int high = present.size() - 1;
+        int high = selected.size() - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            int order = id(present.get(middle)).compareTo(id);
+            int order = id(selected.get(middle)).compareTo(id);
             if (order == 0) {
-                return present.get(middle);
+                return selected.get(middle);
             }
             low = order < 0 ? middle + 1 : low;
             high = order < 0 ? high : middle - 1;
@@ -221,7 +221,7 @@ final class SelectionFeed {
         return null;
     }
 
-    private static String id(Instance instance) {
+    private static String id(RegisteredInstance instance) {
         return instance.key().instanceId();
     }
 }

@@ -1,7 +1,7 @@
 package io.mainstay.registry.push;
 
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.state.ServiceName;
 
 import org.jspecify.annotations.Nullable;
@@ -18,13 +18,13 @@ final class ServiceChannel {
     private final ServiceName name;
     private final Clock clock;
     private final Consumer<ServiceChannel> queue;
-    private final ConcurrentHashMap<Selector, SelectionFeed> feeds = new ConcurrentHashMap<>();
-    private final Pacing pacing = new Pacing();
+    private final ConcurrentHashMap<InstanceSelector, SelectionFeed> feeds = new ConcurrentHashMap<>();
+    private final PushPacer pacer = new PushPacer();
 
     /// It waits for the push thread.
     private final AtomicBoolean queued = new AtomicBoolean();
 
-    private volatile ServiceView latest;
+    private volatile ServiceInstancesView latest;
 
     /// A change came that the push thread has not taken up. Guarded by this.
     private boolean changed;
@@ -33,9 +33,9 @@ final class ServiceChannel {
 
     /// @param queue hands it to the push thread
     ServiceChannel(
-            ServiceName name, ServiceView present, Clock clock, Consumer<ServiceChannel> queue) {
+            ServiceName name, ServiceInstancesView initialView, Clock clock, Consumer<ServiceChannel> queue) {
         this.name = name;
-        this.latest = present;
+        this.latest = initialView;
         this.clock = clock;
         this.queue = queue;
     }
@@ -49,11 +49,11 @@ final class ServiceChannel {
     }
 
     /// Of the push thread.
-    Pacing pacing() {
-        return pacing;
+    PushPacer pacer() {
+        return pacer;
     }
 
-    ServiceView latest() {
+    ServiceInstancesView latest() {
         return latest;
     }
 
@@ -67,7 +67,7 @@ final class ServiceChannel {
     }
 
     /// Takes a newer view and has it pushed; an older one, or the same, changes nothing.
-    void offer(ServiceView view) {
+    void offer(ServiceInstancesView view) {
         synchronized (this) {
             if (view.revision() <= latest.revision()) {
                 return;
@@ -78,18 +78,18 @@ final class ServiceChannel {
             }
             latest = view;
         }
-        queue();
+        enqueue();
     }
 
     /// Has it looked at by the push thread.
-    void queue() {
+    void enqueue() {
         if (!queued.getAndSet(true)) {
             queue.accept(this);
         }
     }
 
     /// The push thread looks at it: what comes from here on queues it again.
-    void taken() {
+    void onDequeued() {
         synchronized (this) {
             changed = false;
         }
@@ -97,17 +97,17 @@ final class ServiceChannel {
     }
 
     /// The feed of a selector, a new one if need be; `null` if there are too many.
-    @Nullable SelectionFeed feed(Selector selector) {
-        SelectionFeed held = feeds.get(selector);
-        if (held == null && feeds.size() < PushEngine.SELECTORS) {
-            held = new SelectionFeed(this, selector);
-            feeds.put(selector, held);
+    @Nullable SelectionFeed feed(InstanceSelector selector) {
+        SelectionFeed feed = feeds.get(selector);
+        if (feed == null && feeds.size() < PushEngine.MAX_SELECTORS) {
+            feed = new SelectionFeed(this, selector);
+            feeds.put(selector, feed);
         }
-        return held;
+        return feed;
     }
 
     /// A subscription leaves; a feed that nobody needs goes with it.
-    void remove(SelectionFeed feed, Subscription subscription) {
+    void remove(SelectionFeed feed, PushSubscription subscription) {
         feed.subscriptions().remove(subscription);
         if (feed.subscriptions().isEmpty()) {
             feeds.remove(feed.selector(), feed);

@@ -16,7 +16,7 @@ final class PushThread implements AutoCloseable {
 
     private final AtomicBoolean awake = new AtomicBoolean();
     private volatile @Nullable Thread thread;
-    private volatile boolean ending;
+    private volatile boolean stopping;
     private Threads.@Nullable Handle running;
 
     void wake() {
@@ -31,26 +31,26 @@ final class PushThread implements AutoCloseable {
 
     private void run(PushEngine engine) {
         thread = Thread.currentThread();
-        while (!ending) {
+        while (!stopping) {
             awake.set(false);
-            long wait;
+            long waitNanos;
             try {
-                wait = engine.turn();
+                waitNanos = engine.runOnce();
             } catch (RuntimeException e) {
                 // A subscriber's failure ends its subscription; whatever else comes here must not
                 // end the pushes of all.
                 LOG.error("A turn of pushes failed; the next one goes on", e);
-                wait = 0;
+                waitNanos = 0;
             }
-            if (!awake.get() && wait > 0) {
-                LockSupport.parkNanos(this, wait);
+            if (!awake.get() && waitNanos > 0) {
+                LockSupport.parkNanos(this, waitNanos);
             }
         }
     }
 
     @Override
     public void close() {
-        ending = true;
+        stopping = true;
         Threads.Handle started = running;
         if (started != null) {
             wake();

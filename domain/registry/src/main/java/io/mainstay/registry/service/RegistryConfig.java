@@ -17,7 +17,7 @@ public record RegistryConfig(
         long recentWindowMs,
         long pushBytesPerSecond,
         long maxPendingBytes,
-        Duration cutOff,
+        Duration isolationTimeout,
         Set<String> consistentNamespaces) {
 
     public RegistryConfig {

@@ -16,7 +16,7 @@ import io.mainstay.kernel.group.RetiredMachine;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.question.RpcTransport;
 import io.mainstay.kernel.question.PeerRpc;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.push.PushEngine;
 
@@ -54,11 +54,11 @@ public final class RegistryDomain implements Domain {
                 try {
                     TcpProbe.networks(values);
                     return List.of();
-                } catch (IllegalArgumentException unreadable) {
+                } catch (IllegalArgumentException invalid) {
                     return List.of(
                             new SettingViolation(
-                                    TcpProbe.NETWORKS,
-                                    TcpProbe.NETWORKS + ": " + unreadable.getMessage()));
+                                    TcpProbe.NETWORKS_KEY,
+                                    TcpProbe.NETWORKS_KEY + ": " + invalid.getMessage()));
                 }
             }
 
@@ -86,7 +86,7 @@ public final class RegistryDomain implements Domain {
 
     @Override
     public StateMigration movedState() {
-        return new FormerGroups(context.placement().placement().services());
+        return new LegacyRegistryMigration(context.placement().placement().services());
     }
 
     @Override
@@ -95,24 +95,24 @@ public final class RegistryDomain implements Domain {
                 context.services()
                         .find(PeerRpc.class)
                         .orElseGet(() -> new PeerRpc(RpcTransport.STANDALONE)));
-        context.services().register(Registry.class, registry);
+        context.services().register(ServiceRegistry.class, registry);
         context.services().register(RegistryService.class, registry);
-        context.services().register(PushEngine.class, registry.push());
+        context.services().register(PushEngine.class, registry.pushEngine());
     }
 
     @Override
     public void onListening() {
-        registry.opened();
+        registry.onListenersOpened();
     }
 
     @Override
     public void registerMetrics(MetricRegistry meters) {
-        RegistryFigures.register(registry, meters);
+        RegistryMetrics.register(registry, meters);
     }
 
     @Override
     public Map<String, Object> overview() {
-        return RegistryFigures.overview(registry);
+        return RegistryMetrics.overview(registry);
     }
 
     @Override
@@ -121,12 +121,12 @@ public final class RegistryDomain implements Domain {
     }
 
     private static RegistryConfig config(SettingValues values) {
-        RegistryConfig usual = RegistryConfig.DEFAULT;
+        RegistryConfig defaults = RegistryConfig.DEFAULT;
         return new RegistryConfig(
                 new RegistryLimits(
                         values.intValue("registry.max-instances"),
                         RegistryLimits.DEFAULT.maxNamespaces()),
-                usual.protection()
+                defaults.protection()
                         .with(
                                 values.isOn("registry.protection.enabled"),
                                 values.number("registry.protection.service-percent") / 100.0,
@@ -136,7 +136,7 @@ public final class RegistryDomain implements Domain {
                                 values.number("registry.protection.max-ms")),
                 values.number("registry.delta-window-ms"),
                 values.number("registry.push-bytes-per-second"),
-                usual.maxPendingBytes(),
+                defaults.maxPendingBytes(),
                 Duration.ofMillis(values.number("registry.cut-off-ms")),
                 Set.copyOf(values.list("registry.consistent-namespaces")));
     }
@@ -190,7 +190,7 @@ public final class RegistryDomain implements Domain {
                             "Whether the node asks the port of a silent instance if somebody listens, by a TCP connection: only while evictions are held, and only at the address that its beats came from."),
                     Setting.of(
                             Type.LIST,
-                            TcpProbe.NETWORKS,
+                            TcpProbe.NETWORKS_KEY,
                             "",
                             "Networks whose addresses may be asked as well, whoever registers them, as 10.1.0.0/16. Link-local and multicast addresses never are."),
                     Setting.number(

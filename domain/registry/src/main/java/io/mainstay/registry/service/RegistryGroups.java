@@ -32,7 +32,7 @@ public record RegistryGroups(Supplier<RaftGroups> groups, Supplier<SlotMap> slot
     }
 
     /// The same, but -1 also where this node does not hear the leader any more.
-    Map<Integer, Integer> leadersInReach() {
+    Map<Integer, Integer> reachableLeaders() {
         Map<Integer, Integer> leaders = new TreeMap<>();
         all().forEach(
                         group ->

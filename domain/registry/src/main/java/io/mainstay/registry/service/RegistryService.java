@@ -16,21 +16,21 @@ import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ChangeOutcome.Reason;
-import io.mainstay.registry.api.ChangeOutcome.Refused;
-import io.mainstay.registry.api.Holder;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.ChangeOutcome.Rejected;
+import io.mainstay.registry.api.LeaseHolder;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseView;
-import io.mainstay.registry.api.Origin;
+import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.ProtectionView;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.api.RegistryTotals;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RenewOutcome;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
@@ -38,10 +38,10 @@ import io.mainstay.registry.command.RegistryCommand.EnableProtection;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
 import io.mainstay.registry.command.RegistryCommand.Register;
 import io.mainstay.registry.command.RegistryCommandCodec;
-import io.mainstay.registry.lease.LeaseDecider;
+import io.mainstay.registry.lease.EvictionDecider;
 import io.mainstay.registry.lease.LeaseSlot;
 import io.mainstay.registry.lease.LeaseTable;
-import io.mainstay.registry.lease.Probe;
+import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.state.AppliedChanges;
 import io.mainstay.registry.state.RegistryMachine;
@@ -69,15 +69,15 @@ import java.util.function.Consumer;
 /// beat   → LeaseTable          ticker → LeaseDecider → evictions, which are changes
 /// ```
 /// Made before the raft groups, which ask for [#machineFor]; [#start] when they run; [#opened] when heads take connections.
-public final class RegistryService implements Registry, AutoCloseable {
-    private static final Duration TICK = Duration.ofMillis(LeaseDecider.TICK_MS);
-    private static final Duration PRUNE = Duration.ofSeconds(30);
+public final class RegistryService implements ServiceRegistry, AutoCloseable {
+    private static final Duration TICK_INTERVAL = Duration.ofMillis(EvictionDecider.TICK_MS);
+    private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(30);
 
-    private static final FailureReplyFactory<ChangeOutcome> UNANSWERED =
+    private static final FailureReplyFactory<ChangeOutcome> FAILURE_MAPPER =
             new FailureReplyFactory<>() {
                 @Override
                 public ChangeOutcome rejected(ProposalOutcome.Rejected refused) {
-                    return new Refused(Reason.UNAVAILABLE, refused.message());
+                    return new Rejected(Reason.UNAVAILABLE, refused.message());
                 }
 
                 @Override
@@ -87,58 +87,58 @@ public final class RegistryService implements Registry, AutoCloseable {
             };
 
     /// Holds the switch of protection.
-    static final int SWITCH_GROUP = GroupKind.SERVICES.id(1);
+    static final int PROTECTION_GROUP = GroupKind.SERVICES.id(1);
 
     private final Platform platform;
     private final RegistryGroups groups;
     private final RegistryConfig config;
     private final LeaseTable table;
     private final RegistryViews views;
-    private final Leases leases;
-    private final Newcomers newcomers;
+    private final LeaseManager leaseManager;
+    private final NewNamespaceLimiter namespaceLimiter;
     private final PushThread pushThread = new PushThread();
-    private final PushEngine push;
-    private final LongAdder beats = new LongAdder();
+    private final PushEngine pushEngine;
+    private final LongAdder heartbeats = new LongAdder();
     private final LongAdder changes = new LongAdder();
-    private final long openedNanos;
-    private final Provisional provisional;
+    private final long createdNanos;
+    private final ProvisionalRegistrar provisional;
     private final Map<Integer, RegistryMachine> machines = new ConcurrentHashMap<>();
     private final List<Threads.Handle> running = new ArrayList<>();
-    private volatile @Nullable LeaseQuestions questions;
+    private volatile @Nullable LeaseRpcService leaseRpc;
     private volatile Map<Integer, CommandBatcher<ChangeOutcome>> batchers = Map.of();
 
     private RegistryService(
-            Platform platform, RegistryGroups groups, RegistryConfig config, Probe probe) {
+            Platform platform, RegistryGroups groups, RegistryConfig config, InstanceProbe probe) {
         this.platform = platform;
         this.groups = groups;
         this.config = config;
-        this.openedNanos = platform.clock().nanoTime();
+        this.createdNanos = platform.clock().nanoTime();
         this.table = new LeaseTable(platform.clock()::nanoTime);
         this.views = new RegistryViews(config.recentWindowMs());
-        this.newcomers = new Newcomers(config.limits().maxNamespaces());
-        this.leases =
-                new Leases(
+        this.namespaceLimiter = new NewNamespaceLimiter(config.limits().maxNamespaces());
+        this.leaseManager =
+                new LeaseManager(
                         platform.clock(),
                         table,
                         name -> groups.groupOf(name.namespace(), name.service()),
                         config.protection(),
                         probe,
                         views::instance,
-                        this::decide);
-        this.push =
+                        this::proposeEviction);
+        this.pushEngine =
                 new PushEngine(
                         platform.clock(),
-                        this::presentView,
+                        this::committedView,
                         config.pushBytesPerSecond(),
                         pushThread::wake);
         this.provisional =
-                new Provisional(
+                new ProvisionalRegistrar(
                         platform.clock(),
                         groups,
-                        new CutOff(config.cutOff(), config.consistentNamespaces()),
+                        new IsolationDetector(config.isolationTimeout(), config.consistentNamespaces()),
                         table,
                         views,
-                        this::shownView,
+                        this::visibleView,
                         (registration, done) ->
                                 submit(
                                         registration.registration().key(),
@@ -150,7 +150,7 @@ public final class RegistryService implements Registry, AutoCloseable {
     /// @param groups may be under construction; see [RegistryGroups]
     /// @param probe the second opinion on instances held by protection; [Probe#NONE] for none
     public static RegistryService open(
-            Platform platform, RegistryGroups groups, RegistryConfig config, Probe probe) {
+            Platform platform, RegistryGroups groups, RegistryConfig config, InstanceProbe probe) {
         return new RegistryService(platform, groups, config, probe);
     }
 
@@ -161,16 +161,16 @@ public final class RegistryService implements Registry, AutoCloseable {
 
     private AppliedChanges.Sink sink(int group) {
         // Leases first: a beat that follows the answer finds its lease.
-        AppliedChanges.Sink shown =
-                provisional.before(
+        AppliedChanges.Sink visibleSink =
+                provisional.overlaySink(
                         applied -> {
                             table.applied(applied);
                             views.applied(applied);
                         },
                         group);
         return applied -> {
-            shown.applied(applied);
-            push.applied(applied);
+            visibleSink.applied(applied);
+            pushEngine.applied(applied);
             changes.add(applied.changes().size());
         };
     }
@@ -183,112 +183,112 @@ public final class RegistryService implements Registry, AutoCloseable {
     /// Begins to take changes. Call when the raft groups are started. No lease ends before [#opened].
     ///
     /// @param toOthers asks the other nodes of the cluster
-    public void start(PeerRpc toOthers) {
-        leases.start(toOthers, groups::leaders);
-        questions =
-                new LeaseQuestions(
+    public void start(PeerRpc rpc) {
+        leaseManager.start(rpc, groups::leaders);
+        leaseRpc =
+                new LeaseRpcService(
                         platform.clock(),
                         table,
-                        leases,
-                        toOthers,
+                        leaseManager,
+                        rpc,
                         name ->
                                 groups.group(groups.groupOf(name.namespace(), name.service()))
                                         .status()
                                         .leader());
         Check.that(batchers.isEmpty(), "the registry is started once");
-        Map<Integer, CommandBatcher<ChangeOutcome>> made = new HashMap<>();
+        Map<Integer, CommandBatcher<ChangeOutcome>> created = new HashMap<>();
         for (RaftGroup group : groups.all()) {
-            made.put(
+            created.put(
                     group.id(),
                     new CommandBatcher<>(
-                            group, MachineId.REGISTRY, config.maxPendingBytes(), UNANSWERED));
-            group.addListener(leadership(group.id()));
+                            group, MachineId.REGISTRY, config.maxPendingBytes(), FAILURE_MAPPER));
+            group.addListener(leadershipListener(group.id()));
         }
-        batchers = Map.copyOf(made);
+        batchers = Map.copyOf(created);
         Threads threads = platform.threads();
-        pushThread.start(threads, push);
-        running.add(threads.every("mainstay-recent", PRUNE, () -> views.prune(groups.timeMs())));
+        pushThread.start(threads, pushEngine);
+        running.add(threads.every("mainstay-recent", PRUNE_INTERVAL, () -> views.prune(groups.timeMs())));
     }
 
     /// Heads take connections from now on: every lease begins anew, with credit for the time since this service was made, in which
     /// nobody could beat, and may end. Call once.
-    public void opened() {
-        leases.graceForAll(platform.clock().nanoTime() - openedNanos);
-        running.add(platform.threads().every("mainstay-leases", TICK, this::tick));
+    public void onListenersOpened() {
+        leaseManager.restartAllLeases(platform.clock().nanoTime() - createdNanos);
+        running.add(platform.threads().every("mainstay-leases", TICK_INTERVAL, this::tick));
     }
 
-    private RaftGroup.LeadershipListener leadership(int id) {
+    private RaftGroup.LeadershipListener leadershipListener(int id) {
         return new RaftGroup.LeadershipListener() {
             @Override
             public void onLeadershipGained(int term) {
-                leases.gained(id);
+                leaseManager.onLeadershipGained(id);
             }
 
             @Override
             public void onLeadershipLost(int term) {
-                leases.lost(id);
+                leaseManager.onLeadershipLost(id);
             }
         };
     }
 
     private void tick() {
-        RegistryMachine holder = machines.get(SWITCH_GROUP);
-        leases.tick(holder == null || holder.protectionEnabled());
+        RegistryMachine protectionMachine = machines.get(PROTECTION_GROUP);
+        leaseManager.tick(protectionMachine == null || protectionMachine.isProtectionEnabled());
         provisional.tick();
     }
 
     @Override
-    public void register(Registration registration, Origin origin, Consumer<ChangeOutcome> answer) {
+    public void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> callback) {
         InstanceKey key = registration.key();
         Consumer<ChangeOutcome> done =
                 outcome -> {
                     LeaseSlot slot = outcome instanceof ChangeOutcome.Done ? table.find(key) : null;
                     if (slot != null) {
-                        leases.heard(slot, origin);
+                        leaseManager.onHeartbeat(slot, origin);
                     }
-                    answer.accept(outcome);
+                    callback.accept(outcome);
                 };
-        int most = config.limits().maxInstances();
-        if (table.size() >= most && table.find(key) == null) {
+        int max = config.limits().maxInstances();
+        if (table.size() >= max && table.find(key) == null) {
             done.accept(
-                    new Refused(
+                    new Rejected(
                             Reason.LIMIT,
                             "There are %d instances already; at most %d are allowed."
-                                    .formatted(table.size(), most)));
+                                    .formatted(table.size(), max)));
             return;
         }
         if (!key.namespace().equals(InstanceKey.DEFAULT_NAMESPACE)
                 && !views.isUsed(key.namespace())) {
-            registerInNew(registration, done);
+            registerInNewNamespace(registration, done);
             return;
         }
-        String objection = RegistryLimits.objection(registration);
-        if (objection != null
-                || RegistryLimits.objection(key) != null
+        String error = RegistryLimits.validate(registration);
+        if (error != null
+                || RegistryLimits.validate(key) != null
                 || !provisional.register(registration, origin, done)) {
-            submit(objection, key, new Register(registration), done);
+            submit(error, key, new Register(registration), done);
         }
     }
 
     /// Its first registration makes a namespace. Names are checked here and not where commands are applied: a log that was written
     /// before there was a rule must give the same state.
-    private void registerInNew(Registration registration, Consumer<ChangeOutcome> done) {
+    private void registerInNewNamespace(InstanceRegistration registration, Consumer<ChangeOutcome> done) {
         String namespace = registration.key().namespace();
         if (!NamespaceName.isValid(namespace)) {
-            done.accept(new Refused(Reason.INVALID, "A namespace has " + NamespaceName.RULE + "."));
-        } else if (!newcomers.enter(namespace, views::used)) {
+            done.accept(new Rejected(Reason.INVALID, "A namespace has " + NamespaceName.RULE + "."));
+        } else if (!namespaceLimiter.tryAcquire(namespace, views::usedNamespaces)) {
             done.accept(
-                    new Refused(
+                    new Rejected(
                             Reason.LIMIT,
                             "There are %d namespaces besides default, the most there may be."
                                     .formatted(config.limits().maxNamespaces())));
         } else {
             submit(
-                    RegistryLimits.objection(registration),
+                    RegistryLimits.validate(registration),
                     registration.key(),
                     new Register(registration),
                     outcome -> {
-                        newcomers.leave(namespace);
+                        namespaceLimiter.release(namespace);
                         done.accept(outcome);
                     });
         }
@@ -302,27 +302,27 @@ public final class RegistryService implements Registry, AutoCloseable {
     }
 
     @Override
-    public void override(InstanceKey key, InstanceStatus status, Consumer<ChangeOutcome> done) {
+    public void override(InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
         submit(null, key, new RegistryCommand.Override(key, status), done);
     }
 
     @Override
     public void clearOverride(
-            InstanceKey key, InstanceStatus declared, Consumer<ChangeOutcome> done) {
+            InstanceKey key, ServiceInstanceStatus declared, Consumer<ChangeOutcome> done) {
         submit(null, key, new ClearOverride(key, declared), done);
     }
 
     @Override
-    public void weigh(InstanceKey key, int weight, Consumer<ChangeOutcome> done) {
-        String objection = weight == OWN_WEIGHT ? null : RegistryLimits.objectionToWeight(weight);
-        submit(objection, key, new RegistryCommand.Weigh(key, weight), done);
+    public void overrideWeight(InstanceKey key, int weight, Consumer<ChangeOutcome> done) {
+        String error = weight == OWNER_WEIGHT ? null : RegistryLimits.validateWeight(weight);
+        submit(error, key, new RegistryCommand.OverrideWeight(key, weight), done);
     }
 
     @Override
     public void putMetadata(
             InstanceKey key, SortedMap<String, String> entries, Consumer<ChangeOutcome> done) {
         submit(
-                RegistryLimits.objection("metadata", entries),
+                RegistryLimits.validate("metadata", entries),
                 key,
                 new PutMetadata(key, entries),
                 done);
@@ -330,7 +330,7 @@ public final class RegistryService implements Registry, AutoCloseable {
 
     @Override
     public void enableProtection(boolean enabled, Consumer<ChangeOutcome> done) {
-        submit(SWITCH_GROUP, new EnableProtection(enabled), false, done);
+        submit(PROTECTION_GROUP, new EnableProtection(enabled), false, done);
     }
 
     @Override
@@ -339,18 +339,18 @@ public final class RegistryService implements Registry, AutoCloseable {
             done.accept(new ChangeOutcome.NotFound());
             return;
         }
-        LeaseQuestions present = questions;
-        if (present == null) {
-            done.accept(new Refused(Reason.UNAVAILABLE, "The registry is starting; try again."));
+        LeaseRpcService currentRpc = leaseRpc;
+        if (currentRpc == null) {
+            done.accept(new Rejected(Reason.UNAVAILABLE, "The registry is starting; try again."));
             return;
         }
-        present.release(
+        currentRpc.resumeEvictions(
                 new ServiceName(namespace, service),
-                happened ->
+                succeeded ->
                         done.accept(
-                                happened
+                                succeeded
                                         ? new ChangeOutcome.Done(revisionOf(namespace, service))
-                                        : new Refused(
+                                        : new Rejected(
                                                 Reason.UNAVAILABLE,
                                                 "The node that watches over this service does not answer; try again.")));
     }
@@ -361,12 +361,12 @@ public final class RegistryService implements Registry, AutoCloseable {
     }
 
     private void submit(
-            @Nullable String objection,
+            @Nullable String error,
             InstanceKey key,
             RegistryCommand command,
             Consumer<ChangeOutcome> done) {
-        if (objection != null) {
-            done.accept(new Refused(Reason.INVALID, objection));
+        if (error != null) {
+            done.accept(new Rejected(Reason.INVALID, error));
         } else {
             submit(key, command, false, done);
         }
@@ -375,40 +375,40 @@ public final class RegistryService implements Registry, AutoCloseable {
     private void submit(
             InstanceKey key,
             RegistryCommand command,
-            boolean freeing,
+            boolean freesSpace,
             Consumer<ChangeOutcome> done) {
-        String objection = RegistryLimits.objection(key);
-        if (objection != null) {
-            done.accept(new Refused(Reason.INVALID, objection));
+        String error = RegistryLimits.validate(key);
+        if (error != null) {
+            done.accept(new Rejected(Reason.INVALID, error));
             return;
         }
-        submit(groups.groupOf(key.namespace(), key.service()), command, freeing, done);
+        submit(groups.groupOf(key.namespace(), key.service()), command, freesSpace, done);
     }
 
     /// An eviction is the judgement of this node: if another one leads by now it counts for nothing.
-    private void decide(RegistryCommand.Evict evict, Consumer<ChangeOutcome> done) {
+    private void proposeEviction(RegistryCommand.Evict evict, Consumer<ChangeOutcome> done) {
         int group = groups.groupOf(evict.key().namespace(), evict.key().service());
         CommandBatcher<ChangeOutcome> batcher = batchers.get(group);
         if (batcher == null) {
-            done.accept(new Refused(Reason.UNAVAILABLE, "The registry is starting; try again."));
+            done.accept(new Rejected(Reason.UNAVAILABLE, "The registry is starting; try again."));
             return;
         }
         batcher.proposeFreeing(RegistryCommandCodec.VERSION, RegistryCommandCodec.encode(evict), done);
     }
 
     private void submit(
-            int group, RegistryCommand command, boolean freeing, Consumer<ChangeOutcome> done) {
+            int group, RegistryCommand command, boolean freesSpace, Consumer<ChangeOutcome> done) {
         CommandBatcher<ChangeOutcome> batcher = batchers.get(group);
         if (batcher == null) {
-            done.accept(new Refused(Reason.UNAVAILABLE, "The registry is starting; try again."));
+            done.accept(new Rejected(Reason.UNAVAILABLE, "The registry is starting; try again."));
             return;
         }
         batcher.submit(
-                RegistryCommandCodec.VERSION, RegistryCommandCodec.encode(command), freeing, done);
+                RegistryCommandCodec.VERSION, RegistryCommandCodec.encode(command), freesSpace, done);
     }
 
     @Override
-    public RenewOutcome renew(InstanceKey key, long ownerStampMs, Origin origin) {
+    public RenewOutcome renew(InstanceKey key, long ownerStampMs, ClientOrigin origin) {
         LeaseSlot slot = table.find(key);
         if (slot == null) {
             return RenewOutcome.NOT_FOUND;
@@ -416,40 +416,40 @@ public final class RegistryService implements Registry, AutoCloseable {
         if (ownerStampMs > slot.ownerStampMs()) {
             return RenewOutcome.STALE_REGISTRATION;
         }
-        if (!slot.beat(platform.clock().nanoTime())) {
+        if (!slot.renew(platform.clock().nanoTime())) {
             return RenewOutcome.NOT_FOUND;
         }
-        leases.heard(slot, origin);
-        beats.increment();
+        leaseManager.onHeartbeat(slot, origin);
+        heartbeats.increment();
         return RenewOutcome.RENEWED;
     }
 
     /// Tells subscribers of services what changes.
-    public PushEngine push() {
-        return push;
+    public PushEngine pushEngine() {
+        return pushEngine;
     }
 
     /// A service as its raft group has it.
-    private ServiceView presentView(ServiceName name) {
-        ServiceView logged = provisional.logged(name);
-        return logged != null ? logged : shownView(name);
+    private ServiceInstancesView committedView(ServiceName name) {
+        ServiceInstancesView committed = provisional.committedView(name);
+        return committed != null ? committed : visibleView(name);
     }
 
     /// A service as it is shown; of one that is not there an empty view at what is applied of its raft group, read first so that it is
     /// not behind the service's end.
-    private ServiceView shownView(ServiceName name) {
+    private ServiceInstancesView visibleView(ServiceName name) {
         RaftGroup group = groups.group(groups.groupOf(name.namespace(), name.service()));
         long applied = Math.max(0, group.status().appliedOffset());
-        ServiceView held = views.view(name.namespace()).service(name.service());
-        return held != null
-                ? held
-                : new ServiceView(name.namespace(), name.service(), applied, List.of(), Map.of());
+        ServiceInstancesView existing = views.view(name.namespace()).service(name.service());
+        return existing != null
+                ? existing
+                : new ServiceInstancesView(name.namespace(), name.service(), applied, List.of(), Map.of());
     }
 
     /// Removes an instance whose session ended, unless somebody else holds its lease by now, or it was registered anew after the offset
     /// `registration`.
-    public void evict(InstanceKey key, long registration, Holder ended) {
-        leases.sessionEnded(key, registration, ended);
+    public void evict(InstanceKey key, long registration, LeaseHolder ended) {
+        leaseManager.onSessionEnded(key, registration, ended);
     }
 
     @Override
@@ -463,34 +463,34 @@ public final class RegistryService implements Registry, AutoCloseable {
     }
 
     @Override
-    public Optional<Instance> instance(InstanceKey key) {
+    public Optional<RegisteredInstance> instance(InstanceKey key) {
         return views.instance(key);
     }
 
     @Override
     public void leases(String namespace, String service, Consumer<Map<String, LeaseView>> done) {
-        LeaseQuestions present = questions;
-        if (present == null) {
+        LeaseRpcService currentRpc = leaseRpc;
+        if (currentRpc == null) {
             done.accept(Map.of());
             return;
         }
-        present.leases(
+        currentRpc.fetchLeases(
                 new ServiceName(namespace, service),
-                leasesOfIt -> {
+                serviceLeases -> {
                     TreeMap<String, LeaseView> byId = new TreeMap<>();
-                    leasesOfIt.forEach(lease -> byId.put(lease.key().instanceId(), lease));
+                    serviceLeases.forEach(lease -> byId.put(lease.key().instanceId(), lease));
                     done.accept(byId);
                 });
     }
 
     @Override
     public ProtectionView protection() {
-        return leases.protection();
+        return leaseManager.protection();
     }
 
     @Override
     public RegistryTotals totals() {
-        return new RegistryTotals(beats.sum(), changes.sum());
+        return new RegistryTotals(heartbeats.sum(), changes.sum());
     }
 
     @Override

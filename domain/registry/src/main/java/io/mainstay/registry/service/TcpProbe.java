@@ -2,8 +2,8 @@ package io.mainstay.registry.service;
 
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.platform.Threads;
-import io.mainstay.registry.lease.Probe;
-import io.mainstay.registry.lease.ProbeRule;
+import io.mainstay.registry.lease.InstanceProbe;
+import io.mainstay.registry.lease.ProbeAddressPolicy;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,37 +20,37 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Asks an instance's port whether somebody listens, where a [ProbeRule] allows it.
-record TcpProbe(Threads threads, ProbeRule rule) implements Probe {
+record TcpProbe(Threads threads, ProbeAddressPolicy policy) implements InstanceProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpProbe.class);
     private static final int TIMEOUT_MS = 1_000;
 
     /// Key of the networks that may be asked as well.
-    static final String NETWORKS = "registry.probe.networks";
+    static final String NETWORKS_KEY = "registry.probe.networks";
 
     @Override
-    public void probe(String address, int port, String from, Consumer<Verdict> done) {
-        Optional<InetAddress> target = rule.target(address, from);
+    public void probe(String address, int port, String from, Consumer<ProbeResult> done) {
+        Optional<InetAddress> target = policy.target(address, from);
         if (target.isPresent()) {
-            threads.startVirtual("probe", () -> done.accept(verdict(target.get(), port)));
+            threads.startVirtual("probe", () -> done.accept(connect(target.get(), port)));
         } else {
             LOG.debug("{} is not asked: its beats come from {}", address, from);
-            done.accept(Verdict.NO_ANSWER);
+            done.accept(ProbeResult.INCONCLUSIVE);
         }
     }
 
-    static Probe of(SettingValues values, Threads threads) {
+    static InstanceProbe of(SettingValues values, Threads threads) {
         return values.isOn("registry.probe.enabled")
-                ? new TcpProbe(threads, new ProbeRule(networks(values), TcpProbe::isOwn))
-                : Probe.NONE;
+                ? new TcpProbe(threads, new ProbeAddressPolicy(networks(values), TcpProbe::isLocalAddress))
+                : InstanceProbe.NONE;
     }
 
     /// @throws IllegalArgumentException with a sentence, if one cannot be read
-    static List<ProbeRule.Network> networks(SettingValues values) {
-        return values.list(NETWORKS).stream().map(ProbeRule.Network::parse).toList();
+    static List<ProbeAddressPolicy.Network> networks(SettingValues values) {
+        return values.list(NETWORKS_KEY).stream().map(ProbeAddressPolicy.Network::parse).toList();
     }
 
-    private static boolean isOwn(InetAddress address) {
+    private static boolean isLocalAddress(InetAddress address) {
         try {
             return NetworkInterface.getByInetAddress(address) != null;
         } catch (SocketException unknown) {
@@ -58,15 +58,15 @@ record TcpProbe(Threads threads, ProbeRule rule) implements Probe {
         }
     }
 
-    private static Verdict verdict(InetAddress host, int port) {
+    private static ProbeResult connect(InetAddress host, int port) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port), TIMEOUT_MS);
-            return Verdict.ALIVE;
+            return ProbeResult.ALIVE;
         } catch (ConnectException refused) {
-            return Verdict.REFUSED;
-        } catch (IOException | IllegalArgumentException noAnswer) {
-            LOG.debug("probe of {}:{}", host, port, noAnswer);
-            return Verdict.NO_ANSWER;
+            return ProbeResult.REFUSED;
+        } catch (IOException | IllegalArgumentException failure) {
+            LOG.debug("probe of {}:{}", host, port, failure);
+            return ProbeResult.INCONCLUSIVE;
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.mainstay.registry.state;
 
-import io.mainstay.registry.api.Instance;
-import io.mainstay.registry.api.Instance.Endpoint;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.command.RegistryFieldReader;
 import io.mainstay.registry.command.RegistryFieldWriter;
 
@@ -15,7 +15,7 @@ import java.util.SortedMap;
 final class InstanceCodec {
     private InstanceCodec() {}
 
-    static void write(RegistryFieldWriter out, Instance i) {
+    static void write(RegistryFieldWriter out, RegisteredInstance i) {
         out.text(i.key().instanceId()).text(i.holder()).text(i.host()).text(i.ip());
         out.endpoint(i.port()).endpoint(i.securePort()).text(i.vip()).text(i.secureVip());
         out.text(i.zone()).number(i.weight());
@@ -25,7 +25,7 @@ final class InstanceCodec {
         out.number(i.ownerStampMs()).number(i.revision()).number(i.registration());
     }
 
-    static Instance read(RegistryFieldReader in, ServiceName name) {
+    static RegisteredInstance read(RegistryFieldReader in, ServiceName name) {
         InstanceKey key = new InstanceKey(name.namespace(), name.service(), in.text());
         String holder = in.text();
         String host = in.text();
@@ -39,15 +39,15 @@ final class InstanceCodec {
         SortedMap<String, String> labels = in.map();
         SortedMap<String, String> metadata = in.map();
         SortedMap<String, String> attributes = in.map();
-        InstanceStatus declared = in.status();
-        InstanceStatus override = in.statusOrNull();
-        Lease lease = in.lease();
+        ServiceInstanceStatus declared = in.status();
+        ServiceInstanceStatus override = in.statusOrNull();
+        LeaseTerms lease = in.lease();
         long registeredMs = in.number();
         long upSinceMs = in.number();
         long changedMs = in.number();
         long ownerStampMs = in.number();
         long revision = in.number();
-        return new Instance(
+        return new RegisteredInstance(
                 key,
                 holder,
                 host,

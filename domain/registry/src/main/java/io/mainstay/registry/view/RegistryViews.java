@@ -1,10 +1,10 @@
 package io.mainstay.registry.view;
 
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.Registry.Subscription;
+import io.mainstay.registry.api.ServiceRegistry.Subscription;
 import io.mainstay.registry.api.RegistryView;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.state.AppliedChanges;
 
 import org.slf4j.Logger;
@@ -27,7 +27,7 @@ public final class RegistryViews implements AppliedChanges.Sink {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryViews.class);
 
     private final long windowMs;
-    private final ConcurrentHashMap<String, NamespaceViews> namespaces = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, NamespaceViewPublisher> namespaces = new ConcurrentHashMap<>();
 
     /// Where a namespace begins to count: above all that were dropped, so that one that comes back never goes back.
     private final AtomicLong firstSequence = new AtomicLong(1);
@@ -48,8 +48,8 @@ public final class RegistryViews implements AppliedChanges.Sink {
 
     @Override
     public void applied(AppliedChanges applied) {
-        TreeMap<String, List<ServiceView>> services = new TreeMap<>();
-        for (ServiceView service : applied.services()) {
+        TreeMap<String, List<ServiceInstancesView>> services = new TreeMap<>();
+        for (ServiceInstancesView service : applied.services()) {
             services.computeIfAbsent(service.namespace(), _ -> new ArrayList<>()).add(service);
         }
         TreeMap<String, List<AppliedChanges.Entry>> changes = new TreeMap<>();
@@ -63,30 +63,30 @@ public final class RegistryViews implements AppliedChanges.Sink {
     }
 
     private void apply(
-            String namespace, List<ServiceView> changed, List<AppliedChanges.Entry> changes) {
+            String namespace, List<ServiceInstancesView> changed, List<AppliedChanges.Entry> changes) {
         // Who prunes may have dropped the namespace since it was looked up; then there is another.
-        while (!of(namespace).apply(changed, changes)) {
+        while (!publisherOf(namespace).apply(changed, changes)) {
             LOG.debug("{} was dropped and comes back", namespace);
         }
     }
 
     public RegistryView view(String namespace) {
-        NamespaceViews views = namespaces.get(namespace);
-        return views == null ? empty(namespace, firstSequence.get()) : views.present();
+        NamespaceViewPublisher publisher = namespaces.get(namespace);
+        return publisher == null ? empty(namespace, firstSequence.get()) : publisher.current();
     }
 
     /// Whether the namespace has services, or had some within the window.
     public boolean isUsed(String namespace) {
-        NamespaceViews views = namespaces.get(namespace);
-        return views != null && views.isUsed();
+        NamespaceViewPublisher publisher = namespaces.get(namespace);
+        return publisher != null && publisher.isUsed();
     }
 
     /// The names of those besides `default`.
-    public Set<String> used() {
+    public Set<String> usedNamespaces() {
         Set<String> used = new TreeSet<>();
         namespaces.forEach(
-                (name, views) -> {
-                    if (views.isUsed() && !name.equals(InstanceKey.DEFAULT_NAMESPACE)) {
+                (name, publisher) -> {
+                    if (publisher.isUsed() && !name.equals(InstanceKey.DEFAULT_NAMESPACE)) {
                         used.add(name);
                     }
                 });
@@ -96,24 +96,24 @@ public final class RegistryViews implements AppliedChanges.Sink {
     /// Those that have services, sorted.
     public List<String> namespaces() {
         return namespaces.values().stream()
-                .map(NamespaceViews::present)
+                .map(NamespaceViewPublisher::current)
                 .filter(view -> !view.services().isEmpty())
                 .map(RegistryView::namespace)
                 .sorted()
                 .toList();
     }
 
-    public Optional<Instance> instance(InstanceKey key) {
-        ServiceView service = view(key.namespace()).service(key.service());
+    public Optional<RegisteredInstance> instance(InstanceKey key) {
+        ServiceInstancesView service = view(key.namespace()).service(key.service());
         if (service == null) {
             return Optional.empty();
         }
-        int at = indexOf(service.instances(), key.instanceId());
-        return at < 0 ? Optional.empty() : Optional.of(service.instances().get(at));
+        int index = indexOf(service.instances(), key.instanceId());
+        return index < 0 ? Optional.empty() : Optional.of(service.instances().get(index));
     }
 
     /// Instances are in order of their ids.
-    private static int indexOf(List<Instance> instances, String instanceId) {
+    private static int indexOf(List<RegisteredInstance> instances, String instanceId) {
         int low = 0;
         int high = instances.size() - 1;
         while (low <= high) {
@@ -132,31 +132,31 @@ public final class RegistryViews implements AppliedChanges.Sink {
     }
 
     public Subscription subscribe(String namespace, Consumer<RegistryView> listener) {
-        Subscription made = null;
-        while (made == null) {
-            made = of(namespace).subscribe(listener);
+        Subscription subscription = null;
+        while (subscription == null) {
+            subscription = publisherOf(namespace).subscribe(listener);
         }
-        return made;
+        return subscription;
     }
 
     /// Forgets changes older than the window, and namespaces in which there is nothing and that nobody watches.
     public void prune(long nowMs) {
         namespaces.values().stream()
-                .sorted(Comparator.comparing(views -> views.present().namespace()))
-                .forEach(views -> prune(views, nowMs));
+                .sorted(Comparator.comparing(publisher -> publisher.current().namespace()))
+                .forEach(publisher -> prune(publisher, nowMs));
     }
 
-    private void prune(NamespaceViews views, long nowMs) {
-        views.prune(nowMs);
-        if (views.retire()) {
-            RegistryView last = views.present();
+    private void prune(NamespaceViewPublisher publisher, long nowMs) {
+        publisher.prune(nowMs);
+        if (publisher.retireIfUnused()) {
+            RegistryView last = publisher.current();
             firstSequence.accumulateAndGet(last.sequence() + 1, Math::max);
-            namespaces.remove(last.namespace(), views);
+            namespaces.remove(last.namespace(), publisher);
         }
     }
 
-    private NamespaceViews of(String namespace) {
+    private NamespaceViewPublisher publisherOf(String namespace) {
         return namespaces.computeIfAbsent(
-                namespace, name -> new NamespaceViews(name, windowMs, firstSequence.get()));
+                namespace, name -> new NamespaceViewPublisher(name, windowMs, firstSequence.get()));
     }
 }

@@ -1,6 +1,6 @@
 package io.mainstay.registry.view;
 
-import io.mainstay.registry.api.Registry.Subscription;
+import io.mainstay.registry.api.ServiceRegistry.Subscription;
 import io.mainstay.registry.api.RegistryView;
 
 import org.slf4j.Logger;
@@ -16,39 +16,39 @@ import java.util.function.Supplier;
 final class ViewSubscription implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(ViewSubscription.class);
 
-    private final Supplier<RegistryView> present;
+    private final Supplier<RegistryView> currentView;
     private final Consumer<RegistryView> listener;
-    private final Collection<ViewSubscription> home;
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final Collection<ViewSubscription> subscriptions;
+    private final AtomicInteger pendingRuns = new AtomicInteger();
     private volatile boolean closed;
     // Touched by the one who raised `waiting` from 0 only.
-    private long told = -1;
+    private long deliveredSequence = -1;
 
     ViewSubscription(
-            Supplier<RegistryView> present,
+            Supplier<RegistryView> currentView,
             Consumer<RegistryView> listener,
-            Collection<ViewSubscription> home) {
-        this.present = present;
+            Collection<ViewSubscription> subscriptions) {
+        this.currentView = currentView;
         this.listener = listener;
-        this.home = home;
+        this.subscriptions = subscriptions;
     }
 
-    void changed() {
-        if (waiting.getAndIncrement() != 0) {
+    void onChanged() {
+        if (pendingRuns.getAndIncrement() != 0) {
             return;
         }
-        int merged = 1;
+        int handledRuns = 1;
         do {
-            tell(present.get());
-            merged = waiting.addAndGet(-merged);
-        } while (merged != 0);
+            deliver(currentView.get());
+            handledRuns = pendingRuns.addAndGet(-handledRuns);
+        } while (handledRuns != 0);
     }
 
-    private void tell(RegistryView view) {
-        if (closed || view.sequence() == told) {
+    private void deliver(RegistryView view) {
+        if (closed || view.sequence() == deliveredSequence) {
             return;
         }
-        told = view.sequence();
+        deliveredSequence = view.sequence();
         try {
             listener.accept(view);
         } catch (RuntimeException e) {
@@ -62,6 +62,6 @@ final class ViewSubscription implements Subscription {
     @Override
     public void close() {
         closed = true;
-        home.remove(this);
+        subscriptions.remove(this);
     }
 }

@@ -3,12 +3,12 @@ package io.mainstay.registry.push;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.platform.sim.SimClock;
-import io.mainstay.registry.Samples;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.RegistryTestData;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.state.RegistryMachine;
 import io.mainstay.registry.view.RegistryViews;
@@ -29,7 +29,7 @@ import java.util.TreeMap;
 class PushEngineTest {
 
     private static final String NAMESPACE = InstanceKey.DEFAULT_NAMESPACE;
-    private static final Lease LEASE = new Lease(1_000, 5_000);
+    private static final LeaseTerms LEASE = new LeaseTerms(1_000, 5_000);
 
     private final SimClock clock = new SimClock(0);
     private final RegistryViews views = new RegistryViews(180_000);
@@ -48,10 +48,10 @@ class PushEngineTest {
         return new PushEngine(
                 clock,
                 name -> {
-                    ServiceView held = views.view(name.namespace()).service(name.service());
+                    ServiceInstancesView held = views.view(name.namespace()).service(name.service());
                     return held != null
                             ? held
-                            : new ServiceView(
+                            : new ServiceInstancesView(
                                     name.namespace(), name.service(), offset, List.of(), Map.of());
                 },
                 bytesPerSecond,
@@ -59,9 +59,9 @@ class PushEngineTest {
     }
 
     /// Keeps what it is told as a client does.
-    private static final class Client implements Subscriber {
-        private final TreeMap<String, Instance> instances = new TreeMap<>();
-        private final List<Delta> deltas = new ArrayList<>();
+    private static final class Client implements PushSubscriber {
+        private final TreeMap<String, RegisteredInstance> instances = new TreeMap<>();
+        private final List<ServiceDelta> deltas = new ArrayList<>();
         private boolean ready = true;
         private long revision;
 
@@ -69,12 +69,12 @@ class PushEngineTest {
         private boolean reselected;
 
         @Override
-        public boolean ready() {
+        public boolean isReady() {
             return ready;
         }
 
         @Override
-        public int push(Delta delta) {
+        public int push(ServiceDelta delta) {
             assertThat(ready).as("a client that is not ready is told nothing").isTrue();
             assertThat(delta.toRevision()).isGreaterThanOrEqualTo(revision);
             if (delta.full()) {
@@ -99,7 +99,7 @@ class PushEngineTest {
     private void register(String service, String id) {
         apply(
                 new RegistryCommand.Register(
-                        Samples.registration(Samples.key(service, id), InstanceStatus.UP, LEASE)));
+                        RegistryTestData.registration(RegistryTestData.key(service, id), ServiceInstanceStatus.UP, LEASE)));
     }
 
     private void advance(long ms) {
@@ -107,14 +107,14 @@ class PushEngineTest {
     }
 
     private void register(String service, String id, String zone, String version) {
-        apply(new RegistryCommand.Register(Samples.registration(service, id, zone, version)));
+        apply(new RegistryCommand.Register(RegistryTestData.registration(service, id, zone, version)));
     }
 
-    private Subscription subscribe(String service, Client client) {
-        return subscribe(service, Selector.ALL, client);
+    private PushSubscription subscribe(String service, Client client) {
+        return subscribe(service, InstanceSelector.ALL, client);
     }
 
-    private Subscription subscribe(String service, Selector selector, Client client) {
+    private PushSubscription subscribe(String service, InstanceSelector selector, Client client) {
         if (client.reselected) {
             client.reselected = false;
             client.revision = 0;
@@ -123,25 +123,25 @@ class PushEngineTest {
                 engine.subscribe(NAMESPACE, service, selector, client.revision, "client", client));
     }
 
-    private static Selector zones(String... zones) {
-        return Selector.of(List.of(zones), Map.of());
+    private static InstanceSelector zones(String... zones) {
+        return InstanceSelector.of(List.of(zones), Map.of());
     }
 
-    private static Selector version(String version) {
-        return Selector.of(List.of(), Map.of("version", version));
+    private static InstanceSelector version(String version) {
+        return InstanceSelector.of(List.of(), Map.of("version", version));
     }
 
-    private List<Instance> held(String service) {
-        ServiceView view = views.view(NAMESPACE).service(service);
+    private List<RegisteredInstance> registered(String service) {
+        ServiceInstancesView view = views.view(NAMESPACE).service(service);
         return view == null ? List.of() : view.instances();
     }
 
     @Test
-    void aSubscriberIsToldWhereItStandsAlsoOfAServiceThatIsNotThere() {
+    void subscriberGetsInitialPushEvenForUnknownService() {
         register("A", "a");
         Client client = new Client();
         subscribe("NONE", client);
-        engine.turn();
+        engine.runOnce();
         assertThat(client.deltas)
                 .singleElement()
                 .satisfies(delta -> assertThat(delta.full()).isTrue());
@@ -149,46 +149,46 @@ class PushEngineTest {
     }
 
     @Test
-    void theFirstChangeLeavesAtOnceAndTheNextAreGatheredForFiftyMilliseconds() {
+    void firstChangeIsPushedImmediatelyAndLaterOnesAreBatchedFor50Ms() {
         Client client = new Client();
         subscribe("A", client);
-        engine.turn();
+        engine.runOnce();
         advance(1_000);
         woken = 0;
         register("A", "a");
         assertThat(woken).isPositive();
-        engine.turn();
+        engine.runOnce();
         assertThat(client.instances).containsOnlyKeys("a");
         advance(10);
         register("A", "b");
         advance(10);
         register("A", "c");
-        assertThat(Duration.ofNanos(engine.turn())).isEqualTo(Duration.ofMillis(30));
+        assertThat(Duration.ofNanos(engine.runOnce())).isEqualTo(Duration.ofMillis(30));
         assertThat(client.instances).containsOnlyKeys("a");
         advance(30);
-        engine.turn();
+        engine.runOnce();
         assertThat(client.instances).containsOnlyKeys("a", "b", "c");
         assertThat(client.deltas).hasSize(3);
     }
 
     @Test
-    void allWhoAreAtOneRevisionShareOneDeltaAndWhoIsSlowGetsOneMerged() {
+    void subscribersShareDeltaAndSlowOneGetsMergedDelta() {
         List<Client> quick = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             quick.add(new Client());
             subscribe("A", quick.get(i));
         }
         Client slow = new Client();
-        Subscription slowOne = subscribe("A", slow);
-        engine.turn();
+        PushSubscription slowOne = subscribe("A", slow);
+        engine.runOnce();
         slow.ready = false;
         for (int i = 0; i < 20; i++) {
             register("A", "i" + i);
             advance(60);
-            engine.turn();
+            engine.runOnce();
         }
         assertThat(slow.deltas).hasSize(1);
-        assertThat(slowOne.behind()).isTrue();
+        assertThat(slowOne.isBehind()).isTrue();
         assertThat(engine.totals().behind()).isEqualTo(1);
         assertThat(quick)
                 .allSatisfy(
@@ -198,44 +198,44 @@ class PushEngineTest {
                                     .isSameAs(quick.getFirst().deltas.getLast());
                         });
         slow.ready = true;
-        slowOne.ready();
-        engine.turn();
+        slowOne.onReady();
+        engine.runOnce();
         assertThat(slow.deltas).hasSize(2);
         assertThat(slow.instances).hasSize(20);
-        assertThat(slowOne.behind()).isFalse();
+        assertThat(slowOne.isBehind()).isFalse();
     }
 
     @Test
-    void whoComesBackWithItsRevisionGetsOnlyWhatItMissed() {
+    void resubscribingWithRevisionGetsOnlyMissedChanges() {
         for (int i = 0; i < 10; i++) {
             register("A", "i" + i);
         }
         Client client = new Client();
         Client other = new Client();
         subscribe("A", other);
-        Subscription before = subscribe("A", client);
-        engine.turn();
+        PushSubscription before = subscribe("A", client);
+        engine.runOnce();
         before.close();
         register("A", "late");
-        apply(new RegistryCommand.Cancel(Samples.key("A", "i3")));
+        apply(new RegistryCommand.Cancel(RegistryTestData.key("A", "i3")));
         subscribe("A", client);
-        engine.turn();
+        engine.runOnce();
         assertThat(client.deltas.getLast().full()).isFalse();
         assertThat(client.deltas.getLast().put()).hasSize(1);
         assertThat(client.deltas.getLast().removed()).containsExactly("i3");
-        assertThat(client.instances.values()).containsExactlyElementsOf(held("A"));
+        assertThat(client.instances.values()).containsExactlyElementsOf(registered("A"));
     }
 
     @Test
-    void equalSelectorsShareOneDeltaAndAChangeOutsideOfThemSendsNothing() {
+    void equalSelectorsShareDeltaAndIgnoreUnselectedChanges() {
         List<Client> inZone = List.of(new Client(), new Client());
         inZone.forEach(client -> subscribe("A", zones("a", "b"), client));
         Client byVersion = new Client();
         subscribe("A", version("2"), byVersion);
         register("A", "one", "a", "1");
-        turnLater();
+        runEngineLater();
         register("A", "two", "b", "2");
-        turnLater();
+        runEngineLater();
         int told = inZone.getFirst().deltas.size();
         long revision = inZone.getFirst().revision;
         assertThat(inZone)
@@ -246,7 +246,7 @@ class PushEngineTest {
                                     .isSameAs(inZone.getFirst().deltas.getLast());
                         });
         register("A", "three", "c", "2");
-        turnLater();
+        runEngineLater();
         assertThat(byVersion.instances).containsOnlyKeys("two", "three");
         assertThat(inZone)
                 .allSatisfy(
@@ -258,7 +258,7 @@ class PushEngineTest {
     }
 
     @Test
-    void anInstanceThatLeavesTheSelectionIsRemovedThereAndOneThatEntersIsNew() {
+    void instancesLeavingOrEnteringSelectionAreRemovedOrAdded() {
         Client a = new Client();
         Client b = new Client();
         subscribe("A", zones("a"), a);
@@ -266,9 +266,9 @@ class PushEngineTest {
         for (int i = 0; i < 10; i++) {
             register("A", "i" + i, i < 5 ? "a" : "b", "1");
         }
-        turnLater();
+        runEngineLater();
         register("A", "i0", "b", "1");
-        turnLater();
+        runEngineLater();
         assertThat(a.deltas.getLast().removed()).containsExactly("i0");
         assertThat(a.deltas.getLast().full()).isFalse();
         assertThat(b.deltas.getLast().put()).hasSize(1);
@@ -277,25 +277,25 @@ class PushEngineTest {
     }
 
     @Test
-    void anotherSelectorIsToldInFullAndTheRevisionDoesNotGoBack() {
+    void selectorChangeSendsFullUpdateWithoutLoweringRevision() {
         Client steady = new Client();
         subscribe("A", zones("a"), steady);
         register("A", "one", "a", "1");
-        turnLater();
+        runEngineLater();
         long old = steady.revision;
         Client client = new Client();
-        Subscription subscription = subscribe("A", client);
+        PushSubscription subscription = subscribe("A", client);
         for (int i = 0; i < 5; i++) {
             register("A", "b" + i, "b", "1");
-            turnLater();
+            runEngineLater();
         }
         assertThat(client.revision).isGreaterThan(old);
         assertThat(subscription.select(zones("a"))).isTrue();
-        turnLater();
+        runEngineLater();
         assertThat(client.deltas.getLast().full()).isTrue();
         assertThat(client.instances).containsOnlyKeys("one");
         register("A", "two", "a", "1");
-        turnLater();
+        runEngineLater();
         assertThat(client.deltas.getLast().full()).isFalse();
         assertThat(client.instances).containsOnlyKeys("one", "two");
         assertThat(steady.instances).containsOnlyKeys("one", "two");
@@ -303,24 +303,24 @@ class PushEngineTest {
     }
 
     @Test
-    void whoComesBackUnderItsSelectorGetsWhatItMissedAlsoIfNobodyNeedsToBeToldOfIt() {
+    void resubscribingWithSelectorGetsMissedChangesEvenIfNeverPushed() {
         Client steady = new Client();
         subscribe("A", version("1"), steady);
         for (int i = 0; i < 10; i++) {
             register("A", "i" + i, "a", "1");
         }
         Client client = new Client();
-        Subscription before = subscribe("A", version("1"), client);
-        turnLater();
+        PushSubscription before = subscribe("A", version("1"), client);
+        runEngineLater();
         before.close();
         register("A", "short", "a", "1");
-        turnLater();
+        runEngineLater();
         register("A", "i3", "a", "2");
-        turnLater();
-        apply(new RegistryCommand.Cancel(Samples.key("A", "short")));
-        turnLater();
+        runEngineLater();
+        apply(new RegistryCommand.Cancel(RegistryTestData.key("A", "short")));
+        runEngineLater();
         subscribe("A", version("1"), client);
-        turnLater();
+        runEngineLater();
         assertThat(client.deltas.getLast().full()).isFalse();
         assertThat(client.deltas.getLast().put()).isEmpty();
         assertThat(client.deltas.getLast().removed()).containsExactly("i3");
@@ -329,56 +329,56 @@ class PushEngineTest {
     }
 
     @Test
-    void aServiceHasSoManySelectorsAndNoMore() {
-        List<Subscription> all = new ArrayList<>();
-        for (int i = 0; i < PushEngine.SELECTORS; i++) {
+    void selectorsPerServiceAreLimited() {
+        List<PushSubscription> all = new ArrayList<>();
+        for (int i = 0; i < PushEngine.MAX_SELECTORS; i++) {
             all.add(subscribe("A", zones("z" + i), new Client()));
         }
         assertThat(engine.subscribe(NAMESPACE, "A", zones("more"), 0, "who", new Client()))
                 .isNull();
         assertThat(all.getLast().select(zones("more"))).isFalse();
-        assertThat(engine.totals().subscriptions()).isEqualTo(PushEngine.SELECTORS);
-        all.forEach(Subscription::close);
+        assertThat(engine.totals().subscriptions()).isEqualTo(PushEngine.MAX_SELECTORS);
+        all.forEach(PushSubscription::close);
         assertThat(engine.totals().subscriptions()).isZero();
         subscribe("A", zones("more"), new Client());
     }
 
     @Test
-    void whoIsBehindIsListedFirstWithTheTimeSinceWhen() {
+    void laggingSubscribersAreListedFirstWithTheirLag() {
         Client slow = new Client();
-        Subscription behind = subscribe("A", slow);
+        PushSubscription behind = subscribe("A", slow);
         Client quick = new Client();
         subscribe("A", quick);
         subscribe("B", new Client());
-        turnLater();
+        runEngineLater();
         slow.ready = false;
         register("A", "one");
-        turnLater();
+        runEngineLater();
         register("A", "two");
-        engine.turn();
-        PushEngine.Listed listed = engine.subscriptions(NAMESPACE, "", 2);
-        assertThat(listed.first()).hasSize(2).startsWith(behind);
+        engine.runOnce();
+        PushEngine.SubscriptionListing listed = engine.subscriptions(NAMESPACE, "", 2);
+        assertThat(listed.slowest()).hasSize(2).startsWith(behind);
         assertThat(listed.subscriptions()).isEqualTo(3);
         assertThat(listed.behind()).isEqualTo(1);
-        assertThat(engine.subscriptions(NAMESPACE, "B", 10).first()).hasSize(1);
-        assertThat(Duration.ofNanos(behind.behindNanos())).isEqualTo(Duration.ofMillis(1_000));
-        assertThat(behind.presentRevision()).isEqualTo(quick.revision);
+        assertThat(engine.subscriptions(NAMESPACE, "B", 10).slowest()).hasSize(1);
+        assertThat(Duration.ofNanos(behind.lagNanos())).isEqualTo(Duration.ofMillis(1_000));
+        assertThat(behind.latestRevision()).isEqualTo(quick.revision);
         assertThat(behind.revision()).isLessThan(quick.revision);
         assertThat(Duration.ofNanos(engine.totals().lagNanos()))
                 .isEqualTo(Duration.ofMillis(1_000));
         slow.ready = true;
-        behind.ready();
-        engine.turn();
-        assertThat(behind.behindNanos()).isZero();
+        behind.onReady();
+        engine.runOnce();
+        assertThat(behind.lagNanos()).isZero();
     }
 
-    private void turnLater() {
-        engine.turn();
+    private void runEngineLater() {
+        engine.runOnce();
         advance(1_000);
     }
 
     @Test
-    void aBoundOnBytesDelaysAndMergesButLosesNothing() {
+    void rateLimitDelaysAndMergesButLosesNothing() {
         bytesPerSecond = 1_000;
         engine = engine();
         List<Client> clients = new ArrayList<>();
@@ -391,7 +391,7 @@ class PushEngineTest {
             if (ms < 1_000) {
                 register("A", "i" + ms);
             }
-            engine.turn();
+            engine.runOnce();
             advance(10);
             sent = engine.totals().bytes();
             // A burst of 100 ms, and the one push that is larger than what is left.
@@ -401,19 +401,19 @@ class PushEngineTest {
                 .allSatisfy(
                         one ->
                                 assertThat(one.instances.values())
-                                        .containsExactlyElementsOf(held("A")));
+                                        .containsExactlyElementsOf(registered("A")));
     }
 
     private static final List<String> ZONES = List.of("a", "b", "c");
     private static final List<String> VERSIONS = List.of("1", "2");
 
-    private static Selector selector(SplittableRandom random) {
+    private static InstanceSelector selector(SplittableRandom random) {
         return switch (random.nextInt(4)) {
-            case 0 -> Selector.ALL;
+            case 0 -> InstanceSelector.ALL;
             case 1 -> zones(ZONES.get(random.nextInt(3)));
             case 2 -> version(VERSIONS.get(random.nextInt(2)));
             default ->
-                    Selector.of(
+                    InstanceSelector.of(
                             List.of("a", ZONES.get(random.nextInt(3))),
                             Map.of("version", VERSIONS.get(random.nextInt(2))));
         };
@@ -421,14 +421,14 @@ class PushEngineTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void whateverHappensEverybodyEndsWithWhatThereIs(long seed) {
+    void allSubscribersConvergeAfterRandomOperations(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         bytesPerSecond = seed % 2 == 0 ? 0 : 200_000;
         engine = engine();
-        Map<Client, Subscription> open = new java.util.LinkedHashMap<>();
+        Map<Client, PushSubscription> open = new java.util.LinkedHashMap<>();
         List<String> services = List.of("A", "B", "C");
         Map<Client, String> of = new java.util.LinkedHashMap<>();
-        Map<Client, Selector> by = new java.util.HashMap<>();
+        Map<Client, InstanceSelector> by = new java.util.HashMap<>();
         for (int i = 0; i < 30; i++) {
             Client client = new Client();
             of.put(client, services.get(i % 3));
@@ -446,9 +446,9 @@ class PushEngineTest {
                                 id,
                                 ZONES.get(random.nextInt(3)),
                                 VERSIONS.get(random.nextInt(2)));
-                case 2, 3 -> apply(new RegistryCommand.Cancel(Samples.key(service, id)));
+                case 2, 3 -> apply(new RegistryCommand.Cancel(RegistryTestData.key(service, id)));
                 case 4 -> {
-                    Subscription held = open.remove(client);
+                    PushSubscription held = open.remove(client);
                     if (held != null) {
                         held.close();
                     }
@@ -458,9 +458,9 @@ class PushEngineTest {
                                 client,
                                 one -> subscribe(of.getOrDefault(one, ""), by.get(one), one));
                 case 8 -> {
-                    Subscription held = open.get(client);
+                    PushSubscription held = open.get(client);
                     if (held != null) {
-                        Selector other = selector(random);
+                        InstanceSelector other = selector(random);
                         assertThat(held.select(other)).isTrue();
                         by.put(client, other);
                         client.reselected = true;
@@ -469,12 +469,12 @@ class PushEngineTest {
                 case 6 -> client.ready = false;
                 case 7 -> {
                     client.ready = true;
-                    Subscription held = open.get(client);
+                    PushSubscription held = open.get(client);
                     if (held != null) {
-                        held.ready();
+                        held.onReady();
                     }
                 }
-                default -> engine.turn();
+                default -> engine.runOnce();
             }
             advance(random.nextInt(30));
         }
@@ -482,17 +482,17 @@ class PushEngineTest {
             client.ready = true;
             open.computeIfAbsent(
                             client, one -> subscribe(of.getOrDefault(one, ""), by.get(one), one))
-                    .ready();
+                    .onReady();
         }
         for (int i = 0; i < 400; i++) {
             advance(100);
-            engine.turn();
+            engine.runOnce();
         }
         for (Client client : all) {
             assertThat(client.instances.values())
                     .containsExactlyElementsOf(
-                            held(of.getOrDefault(client, "")).stream()
-                                    .filter(Objects.requireNonNull(by.get(client))::selects)
+                            registered(of.getOrDefault(client, "")).stream()
+                                    .filter(Objects.requireNonNull(by.get(client))::matches)
                                     .toList());
         }
         assertThat(engine.totals().behind()).isZero();

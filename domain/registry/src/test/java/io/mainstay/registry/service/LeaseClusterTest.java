@@ -2,11 +2,11 @@ package io.mainstay.registry.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.registry.api.Lease;
+import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.LeaseView;
-import io.mainstay.registry.lease.OtherNodes;
+import io.mainstay.registry.lease.PeerHeartbeatTracker;
 import io.mainstay.registry.lease.ProtectionConfig;
-import io.mainstay.registry.service.LeaseCluster.Client;
+import io.mainstay.registry.service.SimulatedLeaseCluster.Client;
 import io.mainstay.registry.state.ServiceName;
 
 import org.junit.jupiter.api.Test;
@@ -21,17 +21,17 @@ import java.util.SplittableRandom;
 
 /// What the nodes of a cluster make of beats that others hear. Virtual time, in milliseconds.
 class LeaseClusterTest {
-    private static final Lease SHORT = new Lease(1_000, 3_000);
-    private static final Lease LONG = new Lease(5_000, 15_000);
-    private static final Lease TIGHT = new Lease(1_000, 1_500);
+    private static final LeaseTerms SHORT = new LeaseTerms(1_000, 3_000);
+    private static final LeaseTerms LONG = new LeaseTerms(5_000, 15_000);
+    private static final LeaseTerms TIGHT = new LeaseTerms(1_000, 1_500);
     private static final ProtectionConfig OFF = ProtectionConfig.DEFAULT.withEnabled(false);
 
-    private LeaseCluster cluster = new LeaseCluster(3, OFF);
+    private SimulatedLeaseCluster cluster = new SimulatedLeaseCluster(3, OFF);
 
     /// Each node has clients of each service.
-    private void populate(int services, int each, Lease lease) {
+    private void populate(int services, int each, LeaseTerms lease) {
         for (int s = 0; s < services; s++) {
-            String name = LeaseCluster.serviceIn(s % LeaseCluster.GROUPS, s);
+            String name = SimulatedLeaseCluster.serviceIn(s % SimulatedLeaseCluster.GROUPS, s);
             for (int i = 0; i < each; i++) {
                 cluster.add(name, "i" + i, lease, 1 + i % 3);
             }
@@ -43,13 +43,13 @@ class LeaseClusterTest {
     }
 
     private long livedFor(Client client) {
-        return Objects.requireNonNull(cluster.evictedAt.get(client.key)) - client.lastBeat;
+        return Objects.requireNonNull(cluster.evictedAt.get(client.key)) - client.lastHeartbeat;
     }
 
     /// However long the way between the nodes is.
     @ParameterizedTest
     @ValueSource(longs = {0, 50, 300, 1_200})
-    void whoBeatsAtAnyNodeLivesAndWhoDoesNotLeavesWithItsLease(long delayMs) {
+    void heartbeatsAtAnyNodeRenewLeaseAndOtherLeasesExpire(long delayMs) {
         cluster.link.delay(delayMs);
         populate(6, 6, SHORT);
         cluster.run(10_000);
@@ -63,22 +63,22 @@ class LeaseClusterTest {
     /// Clients notice it after a while, and back off.
     @ParameterizedTest
     @CsvSource({"3, 500", "3, 3000", "3, 7000", "1, 500", "1, 7000"})
-    void aNodeDiesAndItsClientsFindAnother(int gone, long awayMs) {
+    void clientsOfFailedNodeSurviveFailover(int failedNode, long failoverMs) {
         populate(6, 6, SHORT);
         cluster.run(10_000);
-        List<Client> homeless = at(gone);
+        List<Client> homeless = at(failedNode);
         Client lost = homeless.getFirst();
         lost.isDead = true;
-        cluster.kill(gone, 2);
-        cluster.run(awayMs);
+        cluster.kill(failedNode, 2);
+        cluster.run(failoverMs);
         homeless.forEach(client -> client.node = 2);
         cluster.run(60_000);
         assertThat(cluster.evictedAt).containsOnlyKeys(lost.key);
-        assertThat(livedFor(lost)).isLessThan(1_000 + OtherNodes.GONE_MS + 3_000 + 6_000 + 300);
+        assertThat(livedFor(lost)).isLessThan(1_000 + PeerHeartbeatTracker.PEER_TIMEOUT_MS + 3_000 + 6_000 + 300);
     }
 
     @Test
-    void whoDiesWithItsNodeDoesNotLiveForEverBecauseTheNodeComesAndGoes() {
+    void flappingNodeDoesNotKeepDeadInstancesAlive() {
         populate(6, 6, SHORT);
         cluster.run(5_000);
         at(3).forEach(client -> client.isDead = true);
@@ -90,28 +90,28 @@ class LeaseClusterTest {
             cluster.run(1_000);
         }
         assertThat(cluster.evictedAt).hasSize(12);
-        assertThat(cluster.wronged()).isEmpty();
+        assertThat(cluster.wronglyEvicted()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {400, 1_500, 4_000, 8_000})
-    void aNodeStandsStillAndItsClientsWait(long stillMs) {
+    void clientsOfStalledNodeAreNotEvicted(long stallMs) {
         populate(6, 6, SHORT);
         cluster.run(5_000);
-        cluster.standStill(3, true);
-        cluster.run(stillMs);
-        cluster.standStill(3, false);
+        cluster.setStalled(3, true);
+        cluster.run(stallMs);
+        cluster.setStalled(3, false);
         cluster.run(30_000);
         assertThat(cluster.evictedAt).isEmpty();
     }
 
     @Test
-    void leadersChangeAndNobodyIsEvictedButTheDeadAre() {
+    void leaderChangesEvictOnlyDeadInstances() {
         populate(6, 6, SHORT);
         SplittableRandom random = new SplittableRandom(7);
         for (int i = 0; i < 40; i++) {
             cluster.run(500 + random.nextInt(3_000));
-            cluster.lead(random.nextInt(LeaseCluster.GROUPS), 1 + random.nextInt(3));
+            cluster.lead(random.nextInt(SimulatedLeaseCluster.GROUPS), 1 + random.nextInt(3));
         }
         assertThat(cluster.evictedAt).isEmpty();
         Client victim = at(1).getFirst();
@@ -125,10 +125,10 @@ class LeaseClusterTest {
     @CsvSource({"2000, 0", "2000, 300", "0, 0", "0, 300", "100, 700"})
     void aClientThatMovesKeepsItsInstance(long graceMs, long delayMs) {
         cluster.link.delay(delayMs);
-        for (int group = 0; group < LeaseCluster.GROUPS; group++) {
+        for (int group = 0; group < SimulatedLeaseCluster.GROUPS; group++) {
             Client client =
                     cluster.add(
-                            LeaseCluster.serviceIn(group, group), "moving", SHORT, 1 + group % 3);
+                            SimulatedLeaseCluster.serviceIn(group, group), "moving", SHORT, 1 + group % 3);
             client.session = "a" + group;
         }
         cluster.run(5_350);
@@ -137,7 +137,7 @@ class LeaseClusterTest {
             String session = client.session;
             client.node = 1 + before % 3;
             client.session = session + "b";
-            client.nextBeat = cluster.now();
+            client.nextHeartbeat = cluster.now();
             cluster.run(graceMs + 100);
             cluster.endSession(client, before, session);
         }
@@ -146,9 +146,9 @@ class LeaseClusterTest {
     }
 
     @Test
-    void theEndOfASessionIsTheEndOfItsInstanceWhoeverLeads() {
-        for (int group = 0; group < LeaseCluster.GROUPS; group++) {
-            cluster.add(LeaseCluster.serviceIn(group, group), "s", SHORT, 2).session = "s" + group;
+    void sessionEndEvictsInstanceOnAnyLeader() {
+        for (int group = 0; group < SimulatedLeaseCluster.GROUPS; group++) {
+            cluster.add(SimulatedLeaseCluster.serviceIn(group, group), "s", SHORT, 2).session = "s" + group;
         }
         cluster.run(3_000);
         for (Client client : cluster.clients.values()) {
@@ -156,21 +156,21 @@ class LeaseClusterTest {
             cluster.endSession(client, 2);
         }
         cluster.run(500);
-        assertThat(cluster.evictedAt).hasSize(LeaseCluster.GROUPS);
+        assertThat(cluster.evictedAt).hasSize(SimulatedLeaseCluster.GROUPS);
     }
 
     /// The word of the old node is slow, so that it seems the newer one.
     @Test
-    void anOldWordThatComesLateDoesNotTakeAClientBack() {
+    void delayedBatchDoesNotMoveLeaseBack() {
         cluster.link.delay(1, 3, 700);
-        Client client = cluster.add(LeaseCluster.serviceIn(2, 0), "moving", LONG, 1);
+        Client client = cluster.add(SimulatedLeaseCluster.serviceIn(2, 0), "moving", LONG, 1);
         client.session = "a";
         cluster.run(10_000);
-        client.nextBeat = cluster.now();
+        client.nextHeartbeat = cluster.now();
         cluster.run(100);
         client.node = 2;
         client.session = "b";
-        client.nextBeat = cluster.now();
+        client.nextHeartbeat = cluster.now();
         cluster.run(100);
         cluster.endSession(client, 1, "a");
         cluster.run(30_000);
@@ -180,28 +180,28 @@ class LeaseClusterTest {
     /// The client has left node 1, which stood still and then reads beats that waited in its socket. Just then node 2, which hears the client, is cut off.
     @ParameterizedTest
     @CsvSource({"3, 3, 300", "3, 3, -700", "2, 3, 300", "2, 3, -700", "2, 1, 300", "2, 1, -700"})
-    void beatsThatWaitedInASocketDoNotMakeTheirSessionsEndTheClients(
+    void sessionEndAfterBufferedHeartbeatsDoesNotEvict(
             int leader, int successor, long cutBeforeMs) {
-        Client client = cluster.add(LeaseCluster.serviceIn(0, 0), "moving", SHORT, 1);
+        Client client = cluster.add(SimulatedLeaseCluster.serviceIn(0, 0), "moving", SHORT, 1);
         client.session = "a";
         cluster.lead(0, leader);
         cluster.run(5_000);
-        cluster.standStill(1, true);
+        cluster.setStalled(1, true);
         cluster.run(3_000);
         client.node = 2;
         client.session = "b";
         cluster.run(10_000);
-        cluster.standStill(1, false);
+        cluster.setStalled(1, false);
         cluster.run(500);
         if (cutBeforeMs > 0) {
-            cluster.cutOff(2, successor);
+            cluster.isolate(2, successor);
             cluster.run(cutBeforeMs);
         }
-        client.nextBeat = cluster.now() + 1_000;
-        cluster.hear(1, client, "a");
+        client.nextHeartbeat = cluster.now() + 1_000;
+        cluster.receiveHeartbeat(1, client, "a");
         if (cutBeforeMs < 0) {
             cluster.run(-cutBeforeMs);
-            cluster.cutOff(2, successor);
+            cluster.isolate(2, successor);
         }
         cluster.run(1_300);
         cluster.endSession(client, 1, "a");
@@ -212,8 +212,8 @@ class LeaseClusterTest {
     }
 
     @Test
-    void theEndOfASessionThatHasSpokenForAWhileCountsWhileANodeIsGone() {
-        Client client = cluster.add(LeaseCluster.serviceIn(0, 0), "moving", SHORT, 3);
+    void endOfEstablishedSessionEvictsWhileNodeIsDown() {
+        Client client = cluster.add(SimulatedLeaseCluster.serviceIn(0, 0), "moving", SHORT, 3);
         client.session = "a";
         cluster.run(5_000);
         cluster.kill(3, 1);
@@ -228,8 +228,8 @@ class LeaseClusterTest {
 
     /// Long before the next beat.
     @Test
-    void aNewLeaderHearsWhoHoldsWhat() {
-        Client client = cluster.add(LeaseCluster.serviceIn(0, 0), "s", LONG, 2);
+    void newLeaderLearnsLeaseHolders() {
+        Client client = cluster.add(SimulatedLeaseCluster.serviceIn(0, 0), "s", LONG, 2);
         client.session = "s";
         cluster.run(10_000);
         cluster.lead(0, 3);
@@ -242,7 +242,7 @@ class LeaseClusterTest {
 
     /// One beat less is the end of these leases.
     @Test
-    void wordsThatAreLostAreToldAgain() {
+    void lostBatchesAreResent() {
         populate(6, 6, TIGHT);
         for (int i = 0; i < 20; i++) {
             cluster.run(1_000 + 130 * i);
@@ -255,7 +255,7 @@ class LeaseClusterTest {
     }
 
     @Test
-    void aWayThatBecomesLongEndsNoLease() {
+    void increasedLatencyExpiresNoLease() {
         populate(6, 6, TIGHT);
         for (int i = 0; i < 10; i++) {
             cluster.run(3_000);
@@ -265,36 +265,36 @@ class LeaseClusterTest {
     }
 
     @Test
-    void clientsOfANodeThatStoodStillMayBackOff() {
+    void clientsOfStalledNodeMayBackOff() {
         populate(6, 6, TIGHT);
         cluster.run(5_000);
-        cluster.standStill(3, true);
+        cluster.setStalled(3, true);
         cluster.run(1_800);
-        cluster.standStill(3, false);
-        at(3).forEach(client -> client.nextBeat = cluster.now() + 2_000);
+        cluster.setStalled(3, false);
+        at(3).forEach(client -> client.nextHeartbeat = cluster.now() + 2_000);
         cluster.run(20_000);
         assertThat(cluster.evictedAt).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void inTroubleTheDeadLeaveAndNobodyElse(long seed) {
-        assertThat(LeaseTrouble.run(seed, word -> word)).as("seed %d", seed).isEmpty();
+    void onlyDeadInstancesAreEvictedUnderRandomFaults(long seed) {
+        assertThat(LeaseFaultSimulation.run(seed, word -> word)).as("seed %d", seed).isEmpty();
     }
 
     /// Its port would be asked here, where nobody listens, and it would be taken for dead.
     @Test
-    void aClientOnAnotherNodesMachineIsNotTakenForOneHere() {
-        Client client = cluster.add(LeaseCluster.serviceIn(0, 0), "i", SHORT, 2);
+    void loopbackClientOfAnotherNodeIsNotTreatedAsLocal() {
+        Client client = cluster.add(SimulatedLeaseCluster.serviceIn(0, 0), "i", SHORT, 2);
         cluster.run(1_000);
         assertThat(cluster.addressAt(1, client)).isEqualTo("node 2");
         assertThat(cluster.addressAt(2, client)).isEqualTo("127.0.0.1");
     }
 
     @Test
-    void everyNodeShowsTheSameLeasesAndReleasesWhatIsHeld() {
-        cluster = new LeaseCluster(3, ProtectionConfig.DEFAULT);
-        ServiceName name = new ServiceName("default", LeaseCluster.serviceIn(0, 0));
+    void everyNodeReportsSameLeasesAndCanResumeEvictions() {
+        cluster = new SimulatedLeaseCluster(3, ProtectionConfig.DEFAULT);
+        ServiceName name = new ServiceName("default", SimulatedLeaseCluster.serviceIn(0, 0));
         // Each node hears one that lives: else its machine would be taken for dead.
         for (int i = 0; i < 12; i++) {
             cluster.add(name.service(), "i" + i, SHORT, 1 + i % 3).isDead = i > 2;
@@ -302,39 +302,39 @@ class LeaseClusterTest {
         cluster.run(10_000);
         for (int node = 1; node <= 3; node++) {
             List<List<LeaseView>> shown = new ArrayList<>();
-            cluster.questions(node).leases(name, shown::add);
+            cluster.leaseRpc(node).fetchLeases(name, shown::add);
             cluster.run(100);
             assertThat(shown).hasSize(1);
             assertThat(shown.getFirst()).hasSize(12);
-            assertThat(shown.getFirst().stream().filter(one -> !one.held().isEmpty())).hasSize(9);
-            assertThat(shown.getFirst().getLast().leaseLeftMs()).isNegative();
+            assertThat(shown.getFirst().stream().filter(one -> !one.suspendReason().isEmpty())).hasSize(9);
+            assertThat(shown.getFirst().getLast().remainingMs()).isNegative();
         }
         List<Boolean> released = new ArrayList<>();
-        cluster.questions(3).release(name, released::add);
+        cluster.leaseRpc(3).resumeEvictions(name, released::add);
         cluster.run(300);
         assertThat(released).containsExactly(true);
         assertThat(cluster.evictedAt).hasSize(9);
 
         cluster.link.partition(1, 3);
         List<List<LeaseView>> none = new ArrayList<>();
-        cluster.questions(3).leases(name, none::add);
+        cluster.leaseRpc(3).fetchLeases(name, none::add);
         cluster.run(2_200);
         assertThat(none).containsExactly(List.of());
     }
 
     /// Each leader alone misses nine instances of fifty.
     @Test
-    void protectionJudgesTheSumOfAllNodesAndAllSayIt() {
-        cluster = new LeaseCluster(3, ProtectionConfig.DEFAULT);
+    void protectionUsesClusterWideCountsAndAllNodesReportIt() {
+        cluster = new SimulatedLeaseCluster(3, ProtectionConfig.DEFAULT);
         for (int s = 0; s < 75; s++) {
-            String name = LeaseCluster.serviceIn(s % LeaseCluster.GROUPS, s);
+            String name = SimulatedLeaseCluster.serviceIn(s % SimulatedLeaseCluster.GROUPS, s);
             cluster.add(name, "a", SHORT, 1 + s % 3);
             cluster.add(name, "b", SHORT, 1 + (s + 1) % 3);
         }
         cluster.run(5_000);
-        int[] silenced = new int[LeaseCluster.GROUPS];
+        int[] silenced = new int[SimulatedLeaseCluster.GROUPS];
         for (Client client : cluster.clients.values()) {
-            int group = LeaseCluster.groupOf(ServiceName.of(client.key));
+            int group = SimulatedLeaseCluster.groupOf(ServiceName.of(client.key));
             if (client.key.instanceId().equals("a") && silenced[group] < (group < 3 ? 5 : 4)) {
                 silenced[group]++;
                 client.isDead = true;
@@ -355,14 +355,14 @@ class LeaseClusterTest {
 
     /// All instances of a service were on the machine that dies, and who leads the service leads nothing else.
     @Test
-    void aMachinesDeathIsKnownByWhatOtherLeadersHear() {
-        cluster = new LeaseCluster(3, ProtectionConfig.DEFAULT);
+    void hostFailureIsDetectedWithDataFromOtherLeaders() {
+        cluster = new SimulatedLeaseCluster(3, ProtectionConfig.DEFAULT);
         for (int i = 0; i < 12; i++) {
-            cluster.add(LeaseCluster.serviceIn(0, 0), "i" + i, SHORT, 1 + i % 3).address =
+            cluster.add(SimulatedLeaseCluster.serviceIn(0, 0), "i" + i, SHORT, 1 + i % 3).address =
                     "10.0.0.9";
         }
         for (int i = 0; i < 12; i++) {
-            cluster.add(LeaseCluster.serviceIn(1 + i % 2, 1), "i" + i, SHORT, 1 + i % 3).address =
+            cluster.add(SimulatedLeaseCluster.serviceIn(1 + i % 2, 1), "i" + i, SHORT, 1 + i % 3).address =
                     "10.0.0." + i % 4;
         }
         cluster.run(10_000);
@@ -371,14 +371,14 @@ class LeaseClusterTest {
                 .forEach(client -> client.isDead = true);
         cluster.run(20_000);
         assertThat(cluster.evictedAt).hasSize(12);
-        assertThat(cluster.wronged()).isEmpty();
+        assertThat(cluster.wronglyEvicted()).isEmpty();
     }
 
     @Test
-    void nodesThatKnowNoInstanceSayLittleAndHearOfTheFirstOneAtOnce() {
+    void idleNodesSendFewBatchesAndForwardFirstInstanceImmediately() {
         cluster.run(10_050);
         long resting = cluster.link.bytes();
-        Client client = cluster.add(LeaseCluster.serviceIn(0, 0), "i", LONG, 2);
+        Client client = cluster.add(SimulatedLeaseCluster.serviceIn(0, 0), "i", LONG, 2);
         cluster.run(200);
         assertThat(cluster.addressAt(1, client)).isEqualTo("node 2");
         cluster.run(9_800);
@@ -386,14 +386,14 @@ class LeaseClusterTest {
     }
 
     @Test
-    void wordsAreSmall() {
+    void batchesAreSmall() {
         populate(6, 200, SHORT);
         cluster.run(5_000);
         long before = cluster.link.bytes();
         cluster.run(10_000);
         // Two thirds of the beats go to another node.
-        long beats = 6 * 200 * 10 * 2 / 3;
-        assertThat((cluster.link.bytes() - before) / beats).isLessThan(20);
+        long heartbeats = 6 * 200 * 10 * 2 / 3;
+        assertThat((cluster.link.bytes() - before) / heartbeats).isLessThan(20);
         assertThat(cluster.evictedAt).isEmpty();
     }
 }

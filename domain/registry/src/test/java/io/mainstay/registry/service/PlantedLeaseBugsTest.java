@@ -2,8 +2,8 @@ package io.mainstay.registry.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.registry.relay.LeaseWord;
-import io.mainstay.registry.relay.LeaseWord.Beat;
+import io.mainstay.registry.relay.HeartbeatBatch;
+import io.mainstay.registry.relay.HeartbeatBatch.Heartbeat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,78 +16,78 @@ class PlantedLeaseBugsTest {
 
     private static final int SEEDS = 20;
 
-    enum Bug implements UnaryOperator<LeaseWord> {
+    enum Bug implements UnaryOperator<HeartbeatBatch> {
         /// Words do not say when they were sent.
-        CLOCKS_TAKEN_AS_ONE {
+        SEND_TIME_OMITTED {
             @Override
-            public LeaseWord apply(LeaseWord word) {
-                return with(word, 0, word.beats());
+            public HeartbeatBatch apply(HeartbeatBatch batch) {
+                return with(batch, 0, batch.heartbeats());
             }
         },
-        BEATS_OLDER_THAN_THEY_ARE {
+        HEARTBEAT_AGES_INFLATED {
             @Override
-            public LeaseWord apply(LeaseWord word) {
-                List<Beat> beats =
-                        word.beats().stream()
+            public HeartbeatBatch apply(HeartbeatBatch batch) {
+                List<Heartbeat> heartbeats =
+                        batch.heartbeats().stream()
                                 .map(
-                                        beat ->
-                                                new Beat(
-                                                        beat.key(),
-                                                        beat.ageMs() + 2_500,
-                                                        beat.address(),
-                                                        beat.session()))
+                                        heartbeat ->
+                                                new Heartbeat(
+                                                        heartbeat.key(),
+                                                        heartbeat.ageMs() + 2_500,
+                                                        heartbeat.address(),
+                                                        heartbeat.session()))
                                 .toList();
-                return with(word, word.sentNanos(), beats);
+                return with(batch, batch.sentNanos(), heartbeats);
             }
         },
-        SOME_BEATS_NOT_PASSED_ON {
-            private int words;
+        SOME_HEARTBEATS_DROPPED {
+            private int batchCount;
 
             @Override
-            public LeaseWord apply(LeaseWord word) {
-                List<Beat> beats = words++ % 4 == 0 ? word.beats() : List.of();
-                return with(word, word.sentNanos(), beats);
+            public HeartbeatBatch apply(HeartbeatBatch batch) {
+                List<Heartbeat> heartbeats = batchCount++ % 4 == 0 ? batch.heartbeats() : List.of();
+                return with(batch, batch.sentNanos(), heartbeats);
             }
         },
         /// Each beat counts from the moment when its word is sent, also if that is told again.
-        AGES_FORGOTTEN {
+        HEARTBEAT_AGES_OMITTED {
             @Override
-            public LeaseWord apply(LeaseWord word) {
-                List<Beat> beats =
-                        word.beats().stream()
+            public HeartbeatBatch apply(HeartbeatBatch batch) {
+                List<Heartbeat> heartbeats =
+                        batch.heartbeats().stream()
                                 .map(
-                                        beat ->
-                                                new Beat(
-                                                        beat.key(),
+                                        heartbeat ->
+                                                new Heartbeat(
+                                                        heartbeat.key(),
                                                         0,
-                                                        beat.address(),
-                                                        beat.session()))
+                                                        heartbeat.address(),
+                                                        heartbeat.session()))
                                 .toList();
-                return with(word, word.sentNanos(), beats);
+                return with(batch, batch.sentNanos(), heartbeats);
             }
         };
 
-        private static LeaseWord with(LeaseWord word, long sentNanos, List<Beat> beats) {
-            return new LeaseWord(
+        private static HeartbeatBatch with(HeartbeatBatch batch, long sentNanos, List<Heartbeat> heartbeats) {
+            return new HeartbeatBatch(
                     sentNanos,
-                    word.complete(),
-                    word.stalledMs(),
-                    word.counts(),
-                    word.held(),
-                    beats,
-                    word.ends(),
-                    word.hosts());
+                    batch.complete(),
+                    batch.stalledMs(),
+                    batch.counts(),
+                    batch.suspended(),
+                    heartbeats,
+                    batch.sessionEnds(),
+                    batch.hosts());
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void isFound(Bug bug) {
+    void isDetected(Bug bug) {
         for (long seed = 1; seed <= SEEDS; seed++) {
-            List<String> wrong = LeaseTrouble.run(seed, bug);
-            if (!wrong.isEmpty()) {
-                System.out.printf("%s: seed %d: %s%n", bug, seed, wrong.getFirst());
-                assertThat(LeaseTrouble.run(seed, word -> word)).as("without it").isEmpty();
+            List<String> violations = LeaseFaultSimulation.run(seed, bug);
+            if (!violations.isEmpty()) {
+                System.out.printf("%s: seed %d: %s%n", bug, seed, violations.getFirst());
+                assertThat(LeaseFaultSimulation.run(seed, batch -> batch)).as("without it").isEmpty();
                 return;
             }
         }

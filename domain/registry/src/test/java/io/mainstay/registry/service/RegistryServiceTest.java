@@ -11,24 +11,24 @@ import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
-import io.mainstay.registry.Samples;
+import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ChangeOutcome.Done;
 import io.mainstay.registry.api.ChangeOutcome.NotFound;
-import io.mainstay.registry.api.ChangeOutcome.Refused;
+import io.mainstay.registry.api.ChangeOutcome.Rejected;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry.Subscription;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry.Subscription;
 import io.mainstay.registry.api.RegistryTotals;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RenewOutcome;
-import io.mainstay.registry.lease.Probe;
-import io.mainstay.registry.session.Connection;
-import io.mainstay.registry.session.Session;
-import io.mainstay.registry.session.SessionTerms;
-import io.mainstay.registry.session.Sessions;
+import io.mainstay.registry.lease.InstanceProbe;
+import io.mainstay.registry.session.RegistrySessionConnection;
+import io.mainstay.registry.session.RegistrySession;
+import io.mainstay.registry.session.RegistrySessionTerms;
+import io.mainstay.registry.session.RegistrySessionManager;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,7 +48,7 @@ import java.util.function.Consumer;
 /// The registry on real raft groups and a real disk.
 class RegistryServiceTest {
     private static final int DATA_GROUPS = 3;
-    private static final Lease LONG = new Lease(30_000, 90_000);
+    private static final LeaseTerms LONG = new LeaseTerms(30_000, 90_000);
 
     @TempDir Path directory;
 
@@ -59,7 +59,7 @@ class RegistryServiceTest {
     @BeforeEach
     void open() throws Exception {
         start();
-        registry.opened();
+        registry.onListenersOpened();
     }
 
     private void start() throws Exception {
@@ -71,7 +71,7 @@ class RegistryServiceTest {
                         new RegistryGroups(
                                 () -> groups, () -> SlotMap.evenOver(GroupKind.SERVICES, DATA_GROUPS)),
                         RegistryConfig.DEFAULT,
-                        Probe.NONE);
+                        InstanceProbe.NONE);
         groups =
                 RaftGroups.open(
                         new RaftGroupsConfig(
@@ -94,72 +94,72 @@ class RegistryServiceTest {
         journal.close();
     }
 
-    private static ChangeOutcome ask(Consumer<Consumer<ChangeOutcome>> call) throws Exception {
+    private static ChangeOutcome awaitOutcome(Consumer<Consumer<ChangeOutcome>> call) throws Exception {
         CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
         call.accept(outcome::complete);
         return outcome.get(60, TimeUnit.SECONDS);
     }
 
-    private ChangeOutcome register(InstanceKey key, Lease lease) throws Exception {
-        Registration registration = Samples.registration(key, InstanceStatus.UP, lease);
-        return ask(done -> registry.register(registration, done));
+    private ChangeOutcome register(InstanceKey key, LeaseTerms lease) throws Exception {
+        InstanceRegistration registration = RegistryTestData.registration(key, ServiceInstanceStatus.UP, lease);
+        return awaitOutcome(done -> registry.register(registration, done));
     }
 
     @Test
-    void namespacesAreMadeByTheirFirstRegistrationWithinABound() throws Exception {
+    void firstRegistrationCreatesNamespaceUpToLimit() throws Exception {
         assertThat(register(new InstanceKey("../x", "A", "a"), LONG))
                 .isInstanceOfSatisfying(
-                        ChangeOutcome.Refused.class,
-                        refused -> assertThat(refused.why()).contains("A namespace has 1 to 64"));
-        int most = RegistryConfig.DEFAULT.limits().maxNamespaces();
+                        ChangeOutcome.Rejected.class,
+                        refused -> assertThat(refused.message()).contains("A namespace has 1 to 64"));
+        int max = RegistryConfig.DEFAULT.limits().maxNamespaces();
         List<CompletableFuture<ChangeOutcome>> together = new ArrayList<>();
-        for (int i = 0; i < most + 20; i++) {
+        for (int i = 0; i < max + 20; i++) {
             CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
             registry.register(
-                    Samples.registration(
-                            new InstanceKey("n" + i, "A", "a"), InstanceStatus.UP, LONG),
+                    RegistryTestData.registration(
+                            new InstanceKey("n" + i, "A", "a"), ServiceInstanceStatus.UP, LONG),
                     outcome::complete);
             together.add(outcome);
         }
         int refused = 0;
         for (CompletableFuture<ChangeOutcome> one : together) {
-            refused += one.get(60, TimeUnit.SECONDS) instanceof ChangeOutcome.Refused ? 1 : 0;
+            refused += one.get(60, TimeUnit.SECONDS) instanceof ChangeOutcome.Rejected ? 1 : 0;
         }
         assertThat(refused).isEqualTo(20);
-        assertThat(registry.namespaces()).hasSize(most);
+        assertThat(registry.namespaces()).hasSize(max);
         assertThat(register(new InstanceKey("n0", "B", "b"), LONG)).isInstanceOf(Done.class);
-        assertThat(register(Samples.key("B", "b"), LONG)).isInstanceOf(Done.class);
+        assertThat(register(RegistryTestData.key("B", "b"), LONG)).isInstanceOf(Done.class);
         assertThat(register(new InstanceKey("late", "A", "a"), LONG))
                 .isInstanceOfSatisfying(
-                        ChangeOutcome.Refused.class,
-                        late -> assertThat(late.why()).contains("256 namespaces"));
+                        ChangeOutcome.Rejected.class,
+                        late -> assertThat(late.message()).contains("256 namespaces"));
     }
 
     @Test
-    void aChangeIsVisibleWhenItIsAnswered() throws Exception {
-        InstanceKey key = Samples.key("ORDER", "one:8080");
+    void changeIsVisibleWhenAcknowledged() throws Exception {
+        InstanceKey key = RegistryTestData.key("ORDER", "one:8080");
         assertThat(registry.renew(key, 0)).isEqualTo(RenewOutcome.NOT_FOUND);
         assertThat(register(key, LONG)).isInstanceOf(Done.class);
         assertThat(registry.instance(key)).isPresent();
         assertThat(registry.renew(key, 0)).isEqualTo(RenewOutcome.RENEWED);
         assertThat(registry.renew(key, 5)).isEqualTo(RenewOutcome.STALE_REGISTRATION);
-        assertThat(ask(done -> registry.override(key, InstanceStatus.OUT_OF_SERVICE, done)))
+        assertThat(awaitOutcome(done -> registry.override(key, ServiceInstanceStatus.OUT_OF_SERVICE, done)))
                 .isInstanceOf(Done.class);
         assertThat(registry.view("default").statusCounts())
-                .containsOnlyKeys(InstanceStatus.OUT_OF_SERVICE);
-        assertThat(ask(done -> registry.cancel(key, done))).isInstanceOf(Done.class);
-        assertThat(ask(done -> registry.cancel(key, done))).isInstanceOf(NotFound.class);
+                .containsOnlyKeys(ServiceInstanceStatus.OUT_OF_SERVICE);
+        assertThat(awaitOutcome(done -> registry.cancel(key, done))).isInstanceOf(Done.class);
+        assertThat(awaitOutcome(done -> registry.cancel(key, done))).isInstanceOf(NotFound.class);
         assertThat(registry.renew(key, 0)).isEqualTo(RenewOutcome.NOT_FOUND);
         assertThat(registry.totals()).isEqualTo(new RegistryTotals(1, 3));
     }
 
     @Test
-    void aRestartLosesNothingAndShowsNoEmptyList() throws Exception {
+    void restartLosesNothingAndNeverServesEmptyView() throws Exception {
         List<CompletableFuture<ChangeOutcome>> all = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
-            InstanceKey key = Samples.key("S" + i % 20, "i" + i);
+            InstanceKey key = RegistryTestData.key("S" + i % 20, "i" + i);
             CompletableFuture<ChangeOutcome> one = new CompletableFuture<>();
-            registry.register(Samples.registration(key, InstanceStatus.UP, LONG), one::complete);
+            registry.register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LONG), one::complete);
             all.add(one);
         }
         for (CompletableFuture<ChangeOutcome> one : all) {
@@ -176,18 +176,18 @@ class RegistryServiceTest {
             }
             // Leadership is told on the apply thread.
             await().atMost(Duration.ofSeconds(60))
-                    .until(() -> Samples.leases(registry, "S0").size() == 25);
-            assertThat(Samples.leases(registry, "S0"))
+                    .until(() -> RegistryTestData.leases(registry, "S0").size() == 25);
+            assertThat(RegistryTestData.leases(registry, "S0"))
                     .allSatisfy(
                             (_, lease) ->
-                                    assertThat(lease.leaseLeftMs()).isBetween(60_000L, 90_000L));
+                                    assertThat(lease.remainingMs()).isBetween(60_000L, 90_000L));
         }
     }
 
     @Test
-    void aLeaseThatRanOutIsEvictedAndToldToSubscribers() throws Exception {
-        InstanceKey key = Samples.key("ORDER", "one");
-        assertThat(register(key, new Lease(100, 300))).isInstanceOf(Done.class);
+    void expiredLeaseIsEvictedAndSubscribersAreNotified() throws Exception {
+        InstanceKey key = RegistryTestData.key("ORDER", "one");
+        assertThat(register(key, new LeaseTerms(100, 300))).isInstanceOf(Done.class);
         List<RegistryView> seen = Collections.synchronizedList(new ArrayList<>());
         try (Subscription _ = registry.subscribe("default", seen::add)) {
             await().atMost(Duration.ofSeconds(60)).until(() -> seen.getLast().services().isEmpty());
@@ -199,83 +199,83 @@ class RegistryServiceTest {
     }
 
     @Test
-    void noLeaseEndsBeforeTheNodeListens() throws Exception {
+    void noLeaseExpiresBeforeNodeListens() throws Exception {
         close();
         start();
-        InstanceKey key = Samples.key("ORDER", "one");
-        assertThat(register(key, new Lease(100, 300))).isInstanceOf(Done.class);
+        InstanceKey key = RegistryTestData.key("ORDER", "one");
+        assertThat(register(key, new LeaseTerms(100, 300))).isInstanceOf(Done.class);
         await().during(Duration.ofSeconds(1))
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> registry.instance(key).isPresent());
-        registry.opened();
+        registry.onListenersOpened();
         await().atMost(Duration.ofSeconds(60)).until(() -> registry.instance(key).isEmpty());
     }
 
     @Test
-    void whatIsTooLargeOrBadIsRefusedWithASentence() throws Exception {
-        assertThat(register(Samples.key("ORDER\n", "one"), LONG))
+    void oversizedOrInvalidInputIsRejectedWithMessage() throws Exception {
+        assertThat(register(RegistryTestData.key("ORDER\n", "one"), LONG))
                 .isInstanceOfSatisfying(
-                        Refused.class, refused -> assertThat(refused.why()).contains("control"));
+                        Rejected.class, refused -> assertThat(refused.message()).contains("control"));
         TreeMap<String, String> many = new TreeMap<>();
         for (int i = 0; i <= 1_000; i++) {
             many.put("k" + i, "v");
         }
-        InstanceKey key = Samples.key("ORDER", "one");
-        assertThat(ask(done -> registry.putMetadata(key, many, done)))
+        InstanceKey key = RegistryTestData.key("ORDER", "one");
+        assertThat(awaitOutcome(done -> registry.putMetadata(key, many, done)))
                 .isInstanceOfSatisfying(
-                        Refused.class, refused -> assertThat(refused.why()).contains("1001"));
+                        Rejected.class, refused -> assertThat(refused.message()).contains("1001"));
     }
 
     @Test
-    void theSwitchOfProtectionSurvivesARestart() throws Exception {
-        assertThat(ask(done -> registry.enableProtection(false, done))).isInstanceOf(Done.class);
+    void protectionSwitchSurvivesRestart() throws Exception {
+        assertThat(awaitOutcome(done -> registry.enableProtection(false, done))).isInstanceOf(Done.class);
         close();
         open();
         await().atMost(Duration.ofSeconds(60)).until(() -> !registry.protection().enabled());
     }
 
     @Test
-    void aSessionWithoutGraceEndsWithItsConnectionAndNotLater() throws Exception {
+    void sessionWithoutGracePeriodEndsWithItsConnection() throws Exception {
         // Nobody ticks these sessions.
-        Sessions sessions =
-                new Sessions(registry, registry::evict, RealPlatform.at(directory).clock(), 10);
-        Connection connection = () -> {};
-        Session session = sessions.open("a", "default", "", new SessionTerms(LONG, 0), connection);
-        InstanceKey key = Samples.key("ORDERS", "a");
+        RegistrySessionManager sessions =
+                new RegistrySessionManager(registry, registry::evict, RealPlatform.at(directory).clock(), 10);
+        RegistrySessionConnection connection = () -> {};
+        RegistrySession session = sessions.open("a", "default", "", new RegistrySessionTerms(LONG, 0), connection);
+        InstanceKey key = RegistryTestData.key("ORDERS", "a");
         CompletableFuture<ChangeOutcome> registered = new CompletableFuture<>();
-        session.register(Samples.registration(key, InstanceStatus.UP, LONG), registered::complete);
+        session.register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LONG), registered::complete);
         assertThat(registered.orTimeout(60, TimeUnit.SECONDS).join()).isInstanceOf(Done.class);
-        session.disconnected(connection);
+        session.onDisconnected(connection);
         await().atMost(Duration.ofSeconds(60)).until(() -> registry.instance(key).isEmpty());
         assertThat(sessions.count()).isZero();
     }
 
     /// Two nodes as the registry sees them: neither knows the sessions of the other.
     @Test
-    void aSessionThatEndsTakesAlongOnlyWhatNobodyElseHoldsByNow() throws Exception {
+    void endedSessionEvictsOnlyInstancesItStillHolds() throws Exception {
         var clock = RealPlatform.at(directory).clock();
-        Sessions first = new Sessions(registry, registry::evict, clock, 10);
-        Sessions second = new Sessions(registry, registry::evict, clock, 10);
-        Connection before = () -> {};
-        SessionTerms terms = new SessionTerms(LONG, 0);
-        Session left = first.open("client", "default", "", terms, before);
-        InstanceKey moved = Samples.key("ORDERS", "moved");
-        InstanceKey forgotten = Samples.key("ORDERS", "forgotten");
+        RegistrySessionManager first = new RegistrySessionManager(registry, registry::evict, clock, 10);
+        RegistrySessionManager second = new RegistrySessionManager(registry, registry::evict, clock, 10);
+        RegistrySessionConnection before = () -> {};
+        RegistrySessionTerms terms = new RegistrySessionTerms(LONG, 0);
+        RegistrySession left = first.open("client", "default", "", terms, before);
+        InstanceKey moved = RegistryTestData.key("ORDERS", "moved");
+        InstanceKey forgotten = RegistryTestData.key("ORDERS", "forgotten");
         for (InstanceKey key : List.of(moved, forgotten)) {
-            assertThat(ask(done -> left.register(of("client", key), done)))
+            assertThat(awaitOutcome(done -> left.register(of("client", key), done)))
                     .isInstanceOf(Done.class);
         }
-        Session now = second.open("client", "default", "", terms, () -> {});
-        assertThat(ask(done -> now.register(of("client", moved), done))).isInstanceOf(Done.class);
+        RegistrySession now = second.open("client", "default", "", terms, () -> {});
+        assertThat(awaitOutcome(done -> now.register(of("client", moved), done))).isInstanceOf(Done.class);
 
-        left.disconnected(before);
+        left.onDisconnected(before);
         await().atMost(Duration.ofSeconds(60)).until(() -> registry.instance(forgotten).isEmpty());
         assertThat(registry.instance(moved)).isPresent();
         // Evictions of one group are carried out in their order.
-        assertThat(ask(done -> registry.cancel(moved, done))).isInstanceOf(Done.class);
+        assertThat(awaitOutcome(done -> registry.cancel(moved, done))).isInstanceOf(Done.class);
     }
 
-    private static Registration of(String client, InstanceKey key) {
-        return Samples.heldBy(client, Samples.registration(key, InstanceStatus.UP, LONG));
+    private static InstanceRegistration of(String client, InstanceKey key) {
+        return RegistryTestData.heldBy(client, RegistryTestData.registration(key, ServiceInstanceStatus.UP, LONG));
     }
 }

@@ -2,18 +2,18 @@ package io.mainstay.registry.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.registry.Samples;
+import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ChangeOutcome.Done;
 import io.mainstay.registry.api.ChangeOutcome.NotFound;
-import io.mainstay.registry.api.ChangeOutcome.Refused;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.ChangeOutcome.Rejected;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
@@ -21,9 +21,9 @@ import io.mainstay.registry.command.RegistryCommand.EnableProtection;
 import io.mainstay.registry.command.RegistryCommand.Evict;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
 import io.mainstay.registry.command.RegistryCommand.Register;
-import io.mainstay.registry.command.RegistryCommand.Weigh;
+import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 import io.mainstay.registry.command.RegistryCommandCodec;
-import io.mainstay.registry.command.TextPool;
+import io.mainstay.registry.command.StringPool;
 import io.mainstay.registry.view.RegistryViews;
 
 import org.junit.jupiter.api.Test;
@@ -41,8 +41,8 @@ import java.util.stream.Collectors;
 
 /// Generated histories against a map, through the codec, with snapshots on the way; the view says the same as the state.
 class RegistryMachineTest {
-    private static final Lease LEASE = new Lease(1_000, 3_000);
-    private static final InstanceStatus[] STATUSES = InstanceStatus.values();
+    private static final LeaseTerms LEASE = new LeaseTerms(1_000, 3_000);
+    private static final ServiceInstanceStatus[] STATUSES = ServiceInstanceStatus.values();
 
     private final RegistryViews views = new RegistryViews(180_000);
     private final RegistryMachine machine = new RegistryMachine(views);
@@ -52,13 +52,13 @@ class RegistryMachineTest {
     void generatedHistoryEqualsTheModel(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         RegistryMachine replica = new RegistryMachine(_ -> {});
-        TextPool texts = new TextPool();
+        StringPool texts = new StringPool();
         TreeMap<InstanceKey, Long> registrations = new TreeMap<>();
-        TreeMap<InstanceKey, InstanceStatus> statuses = new TreeMap<>();
-        TreeMap<InstanceKey, InstanceStatus> overrides = new TreeMap<>();
+        TreeMap<InstanceKey, ServiceInstanceStatus> statuses = new TreeMap<>();
+        TreeMap<InstanceKey, ServiceInstanceStatus> overrides = new TreeMap<>();
         long sequence = 0;
         for (long offset = 1; offset <= 2_000; offset++) {
-            InstanceKey key = Samples.key("S" + random.nextInt(4), "i" + random.nextInt(12));
+            InstanceKey key = RegistryTestData.key("S" + random.nextInt(4), "i" + random.nextInt(12));
             RegistryCommand command = command(random, key, offset);
             RegistryCommand read =
                     RegistryCommandCodec.decode(1, RegistryCommandCodec.encode(command), texts);
@@ -72,7 +72,7 @@ class RegistryMachineTest {
                             && registrations.getOrDefault(key, 0L) > evict.registration();
             Class<?> expected =
                     stale
-                            ? Refused.class
+                            ? Rejected.class
                             : known || read instanceof Register || read instanceof EnableProtection
                                     ? Done.class
                                     : NotFound.class;
@@ -83,9 +83,9 @@ class RegistryMachineTest {
                 switch (read) {
                     case Register(var registration) -> {
                         registrations.put(key, offset);
-                        InstanceStatus said = registration.declared();
+                        ServiceInstanceStatus said = registration.declared();
                         boolean questioned =
-                                said == InstanceStatus.UP || said == InstanceStatus.OUT_OF_SERVICE;
+                                said == ServiceInstanceStatus.UP || said == ServiceInstanceStatus.OUT_OF_SERVICE;
                         statuses.put(key, questioned ? overrides.getOrDefault(key, said) : said);
                     }
                     case Cancel _, Evict _ -> {
@@ -103,7 +103,7 @@ class RegistryMachineTest {
                             statuses.put(key, declared);
                         }
                     }
-                    case PutMetadata _, Weigh _, EnableProtection _ -> {}
+                    case PutMetadata _, OverrideWeight _, EnableProtection _ -> {}
                 }
             }
             if (random.nextInt(5) == 0) {
@@ -121,7 +121,7 @@ class RegistryMachineTest {
     }
 
     private static RegistryCommand command(SplittableRandom random, InstanceKey key, long offset) {
-        InstanceStatus status = STATUSES[random.nextInt(STATUSES.length)];
+        ServiceInstanceStatus status = STATUSES[random.nextInt(STATUSES.length)];
         return switch (random.nextInt(9)) {
             case 0 -> new Cancel(key);
             case 1 -> new Evict(key, random.nextLong(offset));
@@ -129,21 +129,21 @@ class RegistryMachineTest {
             case 3 -> new ClearOverride(key, status);
             case 4 -> new PutMetadata(key, new TreeMap<>(java.util.Map.of("k", "v" + offset)));
             case 5 -> new EnableProtection(random.nextBoolean());
-            case 6 -> new Weigh(key, random.nextInt(4) - 1);
-            default -> new Register(Samples.registration(key, status, LEASE));
+            case 6 -> new OverrideWeight(key, random.nextInt(4) - 1);
+            default -> new Register(RegistryTestData.registration(key, status, LEASE));
         };
     }
 
     private long sameAsModel(
             TreeMap<InstanceKey, Long> registrations,
-            TreeMap<InstanceKey, InstanceStatus> statuses,
+            TreeMap<InstanceKey, ServiceInstanceStatus> statuses,
             long before) {
         RegistryView view = views.view(InstanceKey.DEFAULT_NAMESPACE);
         TreeMap<InstanceKey, Long> seen = new TreeMap<>();
-        TreeMap<InstanceStatus, Integer> counts = new TreeMap<>();
-        for (ServiceView service : view.services().values()) {
+        TreeMap<ServiceInstanceStatus, Integer> counts = new TreeMap<>();
+        for (ServiceInstancesView service : view.services().values()) {
             assertThat(service.instances()).isNotEmpty();
-            for (Instance instance : service.instances()) {
+            for (RegisteredInstance instance : service.instances()) {
                 InstanceKey key = instance.key();
                 seen.put(key, instance.registration());
                 counts.merge(instance.status(), 1, Integer::sum);
@@ -161,54 +161,54 @@ class RegistryMachineTest {
                         view.recent().stream()
                                 .filter(change -> change.kind() != RegistryView.Kind.DELETED)
                                 .map(RegistryView.Change::instance)
-                                .collect(Collectors.toMap(Instance::key, Function.identity())))
+                                .collect(Collectors.toMap(RegisteredInstance::key, Function.identity())))
                 .allSatisfy((key, instance) -> assertThat(views.instance(key)).contains(instance));
         return view.sequence();
     }
 
     @Test
-    void olderDataDoesNotReplaceNewerButBeginsANewLease() {
-        InstanceKey key = Samples.key("A", "1");
-        machine.apply(5, 50, new Register(Samples.registration(key, InstanceStatus.UP, LEASE, 9)));
+    void olderRegistrationKeepsNewerDataButRestartsLease() {
+        InstanceKey key = RegistryTestData.key("A", "1");
+        machine.apply(5, 50, new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE, 9)));
         machine.apply(
-                6, 60, new Register(Samples.registration(key, InstanceStatus.DOWN, LEASE, 8)));
+                6, 60, new Register(RegistryTestData.registration(key, ServiceInstanceStatus.DOWN, LEASE, 8)));
         machine.publish(6);
         assertThat(views.instance(key))
                 .hasValueSatisfying(
                         instance -> {
-                            assertThat(instance.status()).isEqualTo(InstanceStatus.UP);
+                            assertThat(instance.status()).isEqualTo(ServiceInstanceStatus.UP);
                             assertThat(instance.registration()).isEqualTo(6);
                         });
     }
 
     @Test
-    void anOperatorsWeightStaysUntilItIsTakenBack() {
-        InstanceKey key = Samples.key("A", "1");
-        Register register = new Register(Samples.registration(key, InstanceStatus.UP, LEASE));
+    void operatorWeightLastsUntilCleared() {
+        InstanceKey key = RegistryTestData.key("A", "1");
+        Register register = new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE));
         int own = register.registration().weight();
         machine.apply(5, 50, register);
-        machine.apply(6, 60, new Weigh(key, 7));
+        machine.apply(6, 60, new OverrideWeight(key, 7));
         machine.apply(7, 70, register);
         machine.publish(7);
-        Instance weighed = views.instance(key).orElseThrow();
+        RegisteredInstance weighed = views.instance(key).orElseThrow();
         assertThat(weighed.weight()).isEqualTo(7);
-        assertThat(weighed.ownWeight()).isEqualTo(own);
+        assertThat(weighed.ownerWeight()).isEqualTo(own);
 
         RegistryMachine restored = new RegistryMachine(_ -> {});
         restored.restore(1, ByteBuffer.wrap(snapshot(machine)));
         assertThat(restored.digest()).isEqualTo(machine.digest());
 
-        machine.apply(8, 80, new Weigh(key, Registry.OWN_WEIGHT));
+        machine.apply(8, 80, new OverrideWeight(key, ServiceRegistry.OWNER_WEIGHT));
         machine.publish(8);
-        Instance free = views.instance(key).orElseThrow();
+        RegisteredInstance free = views.instance(key).orElseThrow();
         assertThat(free.weight()).isEqualTo(own);
         assertThat(free.attributes()).isEqualTo(register.registration().attributes());
     }
 
     @Test
-    void aRestoredMachineLeadsDeltaReadersOn() {
-        InstanceKey key = Samples.key("A", "1");
-        machine.apply(5, 50, new Register(Samples.registration(key, InstanceStatus.UP, LEASE)));
+    void deltaReadersContinueAfterRestore() {
+        InstanceKey key = RegistryTestData.key("A", "1");
+        machine.apply(5, 50, new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE)));
         RegistryViews after = new RegistryViews(180_000);
         RegistryMachine restored = new RegistryMachine(after);
         restored.restore(1, ByteBuffer.wrap(snapshot(machine)));
@@ -218,12 +218,12 @@ class RegistryMachineTest {
     }
 
     @Test
-    void theDeltaForgetsWhatLeftTheWindow() {
+    void deltaDropsChangesOutsideWindow() {
         machine.apply(
                 1,
                 1_000,
                 new Register(
-                        Samples.registration(Samples.key("A", "1"), InstanceStatus.UP, LEASE)));
+                        RegistryTestData.registration(RegistryTestData.key("A", "1"), ServiceInstanceStatus.UP, LEASE)));
         machine.publish(1);
         long sequence = views.view("default").sequence();
         views.prune(181_000);
@@ -234,18 +234,18 @@ class RegistryMachineTest {
     }
 
     @Test
-    void aNamespaceThatIsEmptyAndUnwatchedIsDroppedAndNeverGoesBack() {
+    void unusedNamespaceIsDroppedAndSequenceNeverDecreases() {
         InstanceKey key = new InstanceKey("team-a", "A", "1");
-        Register register = new Register(Samples.registration(key, InstanceStatus.UP, LEASE));
+        Register register = new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE));
         machine.apply(1, 1_000, register);
         machine.apply(2, 2_000, new Cancel(key));
         machine.publish(2);
         assertThat(views.isUsed("team-a")).isTrue();
-        assertThat(views.used()).containsExactly("team-a");
+        assertThat(views.usedNamespaces()).containsExactly("team-a");
         List<RegistryView> seen = new ArrayList<>();
         var watch = views.subscribe("team-a", seen::add);
         views.prune(1_000_000);
-        assertThat(views.used()).isEmpty();
+        assertThat(views.usedNamespaces()).isEmpty();
         watch.close();
         long before = views.view("team-a").sequence();
         views.prune(1_000_000);

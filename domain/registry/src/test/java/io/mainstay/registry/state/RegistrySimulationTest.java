@@ -5,10 +5,10 @@ import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.SimWorkload;
-import io.mainstay.registry.Samples;
+import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
 class RegistrySimulationTest {
 
     @Test
-    void threeMembersAgreeUnderEveryFault() {
+    void threeReplicasAgreeUnderEveryFault() {
         SimulationRunner.run(
                 "domain/registry RegistrySimulationTest#threeMembersAgreeUnderEveryFault",
                 4,
@@ -38,8 +38,8 @@ class RegistrySimulationTest {
     }
 
     private static final class Registrations implements SimWorkload {
-        private static final Lease LEASE = new Lease(1_000, 3_000);
-        private static final InstanceStatus[] STATUSES = InstanceStatus.values();
+        private static final LeaseTerms LEASE = new LeaseTerms(1_000, 3_000);
+        private static final ServiceInstanceStatus[] STATUSES = ServiceInstanceStatus.values();
 
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {
@@ -58,8 +58,8 @@ class RegistrySimulationTest {
         }
 
         private static RegistryCommand change(long number, RandomGenerator random) {
-            InstanceKey key = Samples.key("S" + random.nextInt(4), "i" + random.nextInt(8));
-            InstanceStatus status = STATUSES[random.nextInt(STATUSES.length)];
+            InstanceKey key = RegistryTestData.key("S" + random.nextInt(4), "i" + random.nextInt(8));
+            ServiceInstanceStatus status = STATUSES[random.nextInt(STATUSES.length)];
             return switch (random.nextInt(9)) {
                 case 0 -> new Cancel(key);
                 case 1 -> new Evict(key, random.nextLong(2_000));
@@ -67,7 +67,7 @@ class RegistrySimulationTest {
                 case 3 -> new ClearOverride(key, status);
                 case 4 -> new PutMetadata(key, new TreeMap<>(Map.of("k", "v" + number)));
                 case 5 -> new EnableProtection(random.nextBoolean());
-                default -> new Register(Samples.registration(key, status, LEASE));
+                default -> new Register(RegistryTestData.registration(key, status, LEASE));
             };
         }
     }

@@ -2,10 +2,10 @@ package io.mainstay.registry.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.registry.Samples;
+import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.Register;
@@ -27,11 +27,11 @@ class RegistryViewsTest {
     private long offset;
 
     private void register(InstanceKey key, long timeMs) {
-        Lease lease = new Lease(1_000, 3_000);
+        LeaseTerms lease = new LeaseTerms(1_000, 3_000);
         machine.apply(
                 ++offset,
                 timeMs,
-                new Register(Samples.registration(key, InstanceStatus.UP, lease)));
+                new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, lease)));
         machine.publish(offset);
     }
 
@@ -41,7 +41,7 @@ class RegistryViewsTest {
     }
 
     @Test
-    void aNamespaceGoesWhenNothingIsLeftOfItAndItsSequenceNeverGoesBack() {
+    void emptyNamespaceIsDroppedAndSequenceNeverDecreases() {
         assertThat(views.view("blue").sequence()).isEqualTo(1);
         register(BLUE, 0);
         cancel(BLUE, 10);
@@ -61,7 +61,7 @@ class RegistryViewsTest {
     }
 
     @Test
-    void aNamespaceStaysWhileSomebodyListens() {
+    void namespaceIsRetainedWhileSubscribed() {
         List<RegistryView> seen = new ArrayList<>();
         try (var _ = views.subscribe("blue", seen::add)) {
             views.prune(10_000);

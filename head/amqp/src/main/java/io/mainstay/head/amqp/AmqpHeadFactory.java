@@ -1,6 +1,6 @@
 package io.mainstay.head.amqp;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
@@ -108,7 +108,7 @@ public final class AmqpHeadFactory implements HeadFactory {
     @Override
     public void prepare(HeadContext context) {
         RemovedUsers.watch(
-                context.services().get(Access.class),
+                context.services().get(AccessControl.class),
                 context.services().get(Messaging.class).clients());
     }
 

@@ -1,7 +1,7 @@
 package io.mainstay.head.amqp;
 
-import io.mainstay.access.api.Access;
-import io.mainstay.access.api.User;
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.UserInfo;
 import io.mainstay.messaging.api.Clients;
 import io.mainstay.messaging.api.Clients.ClientConnection;
 
@@ -12,25 +12,25 @@ import java.util.stream.Collectors;
 /// of a node whoever came in without being one goes too. A changed password closes nothing, as at RabbitMQ.
 final class RemovedUsers {
 
-    private final Access access;
+    private final AccessControl access;
     private final Clients clients;
 
     /// When each one was made: a later one of that name is somebody else. Apply thread only.
     private Map<String, Long> known;
 
-    private RemovedUsers(Access access, Clients clients) {
+    private RemovedUsers(AccessControl access, Clients clients) {
         this.access = access;
         this.clients = clients;
         this.known = present();
     }
 
     /// Before clients are let in.
-    static void watch(Access access, Clients clients) {
+    static void watch(AccessControl access, Clients clients) {
         access.onChange(new RemovedUsers(access, clients)::changed);
     }
 
     private Map<String, Long> present() {
-        return access.users().stream().collect(Collectors.toMap(User::name, User::createdMs));
+        return access.users().stream().collect(Collectors.toMap(UserInfo::name, UserInfo::createdMs));
     }
 
     private void changed() {

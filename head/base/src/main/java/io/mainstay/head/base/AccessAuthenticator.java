@@ -1,8 +1,8 @@
 package io.mainstay.head.base;
 
-import io.mainstay.access.api.Access;
-import io.mainstay.access.api.User;
-import io.mainstay.access.api.Verification;
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.UserInfo;
+import io.mainstay.access.api.VerificationResult;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +14,13 @@ import java.util.function.Consumer;
 /// first user that ends, on all heads at once and without a restart.
 ///
 /// @param always credentials are needed even without users: for a node that other machines can reach
-public record AccessAuthenticator(Access access, boolean always) implements Authenticator {
+public record AccessAuthenticator(AccessControl access, boolean always) implements Authenticator {
 
     private static final Verdict EVERYBODY = new Verdict.Granted(Principal.ANONYMOUS);
 
     @Override
     public boolean required() {
-        return always || access.required();
+        return always || access.isAuthRequired();
     }
 
     @Override
@@ -42,8 +42,8 @@ public record AccessAuthenticator(Access access, boolean always) implements Auth
         }
         return switch (credentials) {
             case Credentials.Basic(String user, String password) ->
-                    verdict(access.knownPassword(user, password));
-            case Credentials.Bearer(String token) -> verdict(access.token(token));
+                    verdict(access.checkCachedPassword(user, password));
+            case Credentials.Bearer(String token) -> verdict(access.checkToken(token));
             case Credentials.Certificate(String name) ->
                     access.user(name)
                             .map(AccessAuthenticator::granted)
@@ -60,22 +60,22 @@ public record AccessAuthenticator(Access access, boolean always) implements Auth
         }
     }
 
-    private static Verdict granted(User user) {
+    private static Verdict granted(UserInfo user) {
         return new Verdict.Granted(principal(user));
     }
 
-    private static Principal principal(User user) {
+    private static Principal principal(UserInfo user) {
         return new Principal(user.name(), user.role(), user.namespaces(), user.tags());
     }
 
-    private static Verdict verdict(Verification found) {
+    private static Verdict verdict(VerificationResult found) {
         return switch (found) {
-            case Verification.Granted(var who) ->
+            case VerificationResult.Granted(var who) ->
                     new Verdict.Granted(
                             new Principal(who.user(), who.role(), who.namespaces(), who.tags()));
-            case Verification.Denied denied -> new Verdict.Denied();
-            case Verification.Unsure unsure -> new Verdict.Unsure();
-            case Verification.Unavailable unavailable -> new Verdict.Unavailable();
+            case VerificationResult.Denied denied -> new Verdict.Denied();
+            case VerificationResult.NotCached unsure -> new Verdict.Unsure();
+            case VerificationResult.Unavailable unavailable -> new Verdict.Unavailable();
         };
     }
 }

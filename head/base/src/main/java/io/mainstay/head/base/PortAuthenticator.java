@@ -1,7 +1,7 @@
 package io.mainstay.head.base;
 
-import io.mainstay.access.api.Access;
-import io.mainstay.access.api.Port;
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AuthPort;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +18,11 @@ public record PortAuthenticator(Authenticator users, BooleanSupplier closed, boo
         implements Authenticator {
 
     /// For a port that users of messaging leave open, see [io.mainstay.access.api.Ports].
-    public static Authenticator of(HeadContext context, Port port) {
-        Access access = context.services().get(Access.class);
+    public static Authenticator of(HeadContext context, AuthPort port) {
+        AccessControl access = context.services().get(AccessControl.class);
         return new PortAuthenticator(
                 context.authenticator(),
-                () -> !context.loopback() || access.ports().closed().contains(port),
+                () -> !context.loopback() || access.portPolicy().closed().contains(port),
                 false);
     }
 

@@ -12,7 +12,7 @@ import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.HeldMessages;
 import io.mainstay.messaging.api.Messaging;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.Transactions;
 import io.vertx.core.Vertx;
@@ -52,7 +52,7 @@ public final class DtmHeadFactory implements HeadFactory {
                 new HttpBranches(
                         vertx,
                         ConnectRule.of(context, TARGETS),
-                        new Instances(context.services().get(Registry.class)),
+                        new Instances(context.services().get(ServiceRegistry.class)),
                         new HostNames(vertx, context.platform().clock()));
         context.parts().accept(branches);
         BranchCaller http = untilStop(context, branches);

@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.InstanceStatus;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,7 +11,7 @@ final class AppsHash {
 
     private AppsHash() {}
 
-    static String of(Map<InstanceStatus, Integer> counts) {
+    static String of(Map<ServiceInstanceStatus, Integer> counts) {
         TreeMap<String, Integer> byName = new TreeMap<>();
         counts.forEach((status, count) -> byName.put(status.name(), count));
         StringBuilder hash = new StringBuilder();

@@ -21,7 +21,7 @@ final class EurekaAnswers {
             case ChangeOutcome.Done ignored -> done;
             case ChangeOutcome.NotFound ignored -> 404;
             case ChangeOutcome.Unknown ignored -> 503;
-            case ChangeOutcome.Refused refused ->
+            case ChangeOutcome.Rejected refused ->
                     switch (refused.reason()) {
                         case INVALID -> 400;
                         // Netflix's server keeps the newer registration and calls that success.
@@ -33,8 +33,8 @@ final class EurekaAnswers {
 
     static void change(HttpServerRequest request, ChangeOutcome outcome, int done) {
         int status = status(outcome, done);
-        if (status != done && outcome instanceof ChangeOutcome.Refused refused) {
-            refuse(request, status, refused.why());
+        if (status != done && outcome instanceof ChangeOutcome.Rejected refused) {
+            refuse(request, status, refused.message());
         } else {
             Answers.empty(request, status);
         }

@@ -5,7 +5,7 @@ import io.mainstay.head.web.Answers;
 import io.mainstay.head.web.AuthGate;
 import io.mainstay.head.web.Bodies;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -27,14 +27,14 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
     private static final Pattern ANY_ADDRESS = Pattern.compile("//(0\\.0\\.0\\.0|\\[::])(?=:)");
 
     private final EurekaHeadConfig config;
-    private final Registry inward;
+    private final ServiceRegistry inward;
     private final AuthGate gate;
     private final EurekaReads reads;
     private final EurekaChanges changes;
 
     EurekaCalls(
             EurekaHeadConfig config,
-            Registry inward,
+            ServiceRegistry inward,
             AuthGate gate,
             EurekaReads reads,
             EurekaChanges changes) {

@@ -4,12 +4,12 @@ import io.mainstay.head.eureka.Envelope.Part;
 import io.mainstay.head.web.Addresses;
 import io.mainstay.head.web.Answers;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Origin;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView.Kind;
 import io.mainstay.registry.api.RenewOutcome;
 import io.vertx.core.Context;
@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 final class EurekaChanges {
 
     private final EurekaPeers peers;
-    private final Registry registry;
+    private final ServiceRegistry registry;
 
     EurekaChanges(EurekaPeers peers) {
         this.peers = peers;
@@ -36,7 +36,7 @@ final class EurekaChanges {
     }
 
     /// What a peer sends by single calls is not told to peers, as what it sends in batches.
-    private Registry registry(HttpServerRequest request, String namespace) {
+    private ServiceRegistry registry(HttpServerRequest request, String namespace) {
         return isCopy(request, namespace) ? peers.inward() : registry;
     }
 
@@ -47,10 +47,10 @@ final class EurekaChanges {
     }
 
     /// A peer speaks for instances elsewhere.
-    private static Origin origin(HttpServerRequest request, String namespace) {
+    private static ClientOrigin origin(HttpServerRequest request, String namespace) {
         return isCopy(request, namespace)
-                ? Origin.UNKNOWN
-                : Origin.of(
+                ? ClientOrigin.UNKNOWN
+                : ClientOrigin.of(
                         Addresses.ip(request.remoteAddress()),
                         Addresses.ip(request.localAddress()));
     }
@@ -62,11 +62,11 @@ final class EurekaChanges {
                 isXml(request.headers().get(HttpHeaders.CONTENT_TYPE), body)
                         ? XmlReader.instance(body)
                         : JsonReader.instance(body);
-        Registration registration =
+        InstanceRegistration registration =
                 RegistrationMapping.registration(
                         document, namespace, app, isCopy(request, namespace));
         if (!isCopy(request, namespace)) {
-            Instance held = registry.instance(registration.key()).orElse(null);
+            RegisteredInstance held = registry.instance(registration.key()).orElse(null);
             registration = RegistrationMapping.afterHeld(registration, held);
         }
         registry(request, namespace)
@@ -77,7 +77,7 @@ final class EurekaChanges {
     /// ours.
     void renew(HttpServerRequest request, InstanceKey key) throws BadInputException {
         long stamp = stamp(PercentCoding.first(request.query(), "lastDirtyTimestamp"));
-        Optional<Instance> newer =
+        Optional<RegisteredInstance> newer =
                 isCopy(request, key.namespace()) ? newer(key, stamp) : Optional.empty();
         int status =
                 renew(
@@ -96,18 +96,18 @@ final class EurekaChanges {
     }
 
     /// The registration that is held if it is newer than the one that a peer's beat tells of.
-    Optional<Instance> newer(InstanceKey key, long stamp) {
+    Optional<RegisteredInstance> newer(InstanceKey key, long stamp) {
         return registry.instance(key).filter(ours -> stamp > 0 && ours.ownerStampMs() > stamp);
     }
 
     /// The status of a beat. As with Netflix's server an instance whose status nobody knows (its override was removed without a word on what it
     /// is now) must say it again.
-    int renew(Registry registry, InstanceKey key, long stamp, Origin origin) {
+    int renew(ServiceRegistry registry, InstanceKey key, long stamp, ClientOrigin origin) {
         if (registry.renew(key, stamp, origin) != RenewOutcome.RENEWED) {
             return 404;
         }
-        Optional<Instance> instance = registry.instance(key);
-        return instance.isPresent() && instance.get().status() == InstanceStatus.UNKNOWN
+        Optional<RegisteredInstance> instance = registry.instance(key);
+        return instance.isPresent() && instance.get().status() == ServiceInstanceStatus.UNKNOWN
                 ? 404
                 : 200;
     }
@@ -121,7 +121,7 @@ final class EurekaChanges {
     /// knows.
     void override(HttpServerRequest request, InstanceKey key) throws BadInputException {
         String value = PercentCoding.first(request.query(), "value");
-        InstanceStatus status = exact(value);
+        ServiceInstanceStatus status = exact(value);
         if (status == null) {
             Answers.empty(request, registry.instance(key).isPresent() ? 500 : 404);
         } else {
@@ -132,7 +132,7 @@ final class EurekaChanges {
     /// `DELETE apps/{app}/{id}/status[?value=]`: without a value the status becomes UNKNOWN, and the client's next beat gets 404.
     void clearOverride(HttpServerRequest request, InstanceKey key) throws BadInputException {
         String value = PercentCoding.first(request.query(), "value");
-        InstanceStatus status = value == null ? InstanceStatus.UNKNOWN : exact(value);
+        ServiceInstanceStatus status = value == null ? ServiceInstanceStatus.UNKNOWN : exact(value);
         if (status == null) {
             Answers.empty(request, registry.instance(key).isPresent() ? 500 : 404);
         } else {
@@ -162,8 +162,8 @@ final class EurekaChanges {
         }
     }
 
-    static @Nullable InstanceStatus exact(@Nullable String word) {
-        for (InstanceStatus status : InstanceStatus.values()) {
+    static @Nullable ServiceInstanceStatus exact(@Nullable String word) {
+        for (ServiceInstanceStatus status : ServiceInstanceStatus.values()) {
             if (status.name().equals(word)) {
                 return status;
             }

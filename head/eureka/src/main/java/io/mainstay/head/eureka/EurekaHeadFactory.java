@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.access.api.Port;
+import io.mainstay.access.api.AuthPort;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.head.base.Head;
@@ -10,7 +10,7 @@ import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.Vertx;
 
 import java.io.IOException;
@@ -44,7 +44,7 @@ public final class EurekaHeadFactory implements HeadFactory {
             peers =
                     EurekaPeers.start(
                             context.settings().list("eureka.peers"),
-                            context.services().get(Registry.class),
+                            context.services().get(ServiceRegistry.class),
                             InstanceKey.DEFAULT_NAMESPACE,
                             context.platform(),
                             context.services().get(Vertx.class));
@@ -54,7 +54,7 @@ public final class EurekaHeadFactory implements HeadFactory {
         context.parts().accept(peers);
         InstanceAnnouncer.offer(context.services());
         context.services().register(EurekaPeers.class, peers);
-        context.services().register(Registry.class, peers.outward());
+        context.services().register(ServiceRegistry.class, peers.outward());
     }
 
     @Override
@@ -62,7 +62,7 @@ public final class EurekaHeadFactory implements HeadFactory {
         return EurekaHead.start(
                 new EurekaHeadConfig(WebServerConfig.of(context, PORT), context.address("http")),
                 context.services().get(EurekaPeers.class),
-                PortAuthenticator.of(context, Port.EUREKA),
+                PortAuthenticator.of(context, AuthPort.EUREKA),
                 context.platform(),
                 context.services().get(Vertx.class));
     }

@@ -2,7 +2,7 @@ package io.mainstay.head.eureka;
 
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads.Handle;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.Vertx;
 
 import java.time.Duration;
@@ -20,19 +20,19 @@ public final class EurekaPeers implements AutoCloseable {
 
     private static final Duration TURN = Duration.ofMillis(500);
 
-    private final Registry outward;
-    private final Registry inward;
+    private final ServiceRegistry outward;
+    private final ServiceRegistry inward;
     private final List<Peer> peers = new ArrayList<>();
 
     private record Peer(PeerLink link, Handle turns, PeerClient client) {}
 
-    private EurekaPeers(Registry outward, Registry inward) {
+    private EurekaPeers(ServiceRegistry outward, ServiceRegistry inward) {
         this.outward = outward;
         this.inward = inward;
     }
 
     /// No peers: the registry as it is.
-    public static EurekaPeers none(Registry registry) {
+    public static EurekaPeers none(ServiceRegistry registry) {
         return new EurekaPeers(registry, registry);
     }
 
@@ -43,7 +43,7 @@ public final class EurekaPeers implements AutoCloseable {
     /// @throws IllegalArgumentException with a sentence, if a URL cannot be used
     public static EurekaPeers start(
             List<String> urls,
-            Registry registry,
+            ServiceRegistry registry,
             String namespace,
             Platform platform,
             Vertx vertx) {
@@ -68,12 +68,12 @@ public final class EurekaPeers implements AutoCloseable {
     }
 
     /// The registry for clients and operators of this node: their changes are told to the peers.
-    public Registry outward() {
+    public ServiceRegistry outward() {
         return outward;
     }
 
     /// The registry for what peers send.
-    Registry inward() {
+    ServiceRegistry inward() {
         return inward;
     }
 

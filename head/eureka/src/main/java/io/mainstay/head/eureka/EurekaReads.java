@@ -4,13 +4,13 @@ import io.mainstay.head.eureka.Envelope.App;
 import io.mainstay.head.eureka.Envelope.Part;
 import io.mainstay.head.web.Answers;
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Kind;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstancesView;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 
@@ -29,11 +29,11 @@ import java.util.function.Function;
 final class EurekaReads {
 
     private final Vertx vertx;
-    private final Registry registry;
+    private final ServiceRegistry registry;
     private final Clock clock;
     private final NamespaceCaches caches;
 
-    EurekaReads(Vertx vertx, Registry registry, Clock clock, NamespaceCaches caches) {
+    EurekaReads(Vertx vertx, ServiceRegistry registry, Clock clock, NamespaceCaches caches) {
         this.vertx = vertx;
         this.registry = registry;
         this.clock = clock;
@@ -77,7 +77,7 @@ final class EurekaReads {
 
     void app(HttpServerRequest request, Form form, String namespace, String app) {
         RegistryView view = registry.view(namespace);
-        ServiceView service = view.service(app);
+        ServiceInstancesView service = view.service(app);
         if (service == null || service.instances().isEmpty()) {
             Answers.empty(request, 404);
             return;
@@ -93,7 +93,7 @@ final class EurekaReads {
     /// By id alone: the first service that has it, by name.
     void anyInstance(HttpServerRequest request, Form form, String namespace, String id) {
         for (String service : registry.view(namespace).services().keySet()) {
-            Optional<Instance> found = registry.instance(new InstanceKey(namespace, service, id));
+            Optional<RegisteredInstance> found = registry.instance(new InstanceKey(namespace, service, id));
             if (found.isPresent()) {
                 one(request, form, found.get());
                 return;
@@ -108,14 +108,14 @@ final class EurekaReads {
             String namespace,
             String address,
             boolean secure) {
-        Function<Instance, String> vips = secure ? Instance::secureVip : Instance::vip;
+        Function<RegisteredInstance, String> vips = secure ? RegisteredInstance::secureVip : RegisteredInstance::vip;
         RegistryView view = registry.view(namespace);
         FormCache cache = caches.of(view, form);
-        Map<InstanceStatus, Integer> counts = new EnumMap<>(InstanceStatus.class);
+        Map<ServiceInstanceStatus, Integer> counts = new EnumMap<>(ServiceInstanceStatus.class);
         List<App> apps = new ArrayList<>();
-        for (ServiceView service : view.services().values()) {
+        for (ServiceInstancesView service : view.services().values()) {
             List<Part> parts = new ArrayList<>();
-            for (Instance instance : service.instances()) {
+            for (RegisteredInstance instance : service.instances()) {
                 if (Arrays.asList(vips.apply(instance).split(",")).contains(address)) {
                     parts.add(cache.part(instance, Kind.ADDED));
                     counts.merge(instance.status(), 1, Integer::sum);
@@ -129,7 +129,7 @@ final class EurekaReads {
         EurekaAnswers.document(request, form, new Body(bytes));
     }
 
-    private void one(HttpServerRequest request, Form form, @Nullable Instance instance) {
+    private void one(HttpServerRequest request, Form form, @Nullable RegisteredInstance instance) {
         if (instance == null) {
             Answers.empty(request, 404);
             return;

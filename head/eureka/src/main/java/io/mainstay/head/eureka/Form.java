@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView.Kind;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
@@ -56,7 +56,7 @@ enum Form {
         return compact;
     }
 
-    byte[] encode(Instance instance) {
+    byte[] encode(RegisteredInstance instance) {
         return json()
                 ? InstanceJson.encode(instance, compact)
                 : InstanceXml.encode(instance, compact);

@@ -2,12 +2,12 @@ package io.mainstay.head.eureka;
 
 import io.mainstay.head.eureka.Envelope.App;
 import io.mainstay.head.eureka.Envelope.Part;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Change;
 import io.mainstay.registry.api.RegistryView.Kind;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstancesView;
 
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ final class FormCache {
     Body buildFull(RegistryView view, long nowNanos) {
         List<App> apps = new ArrayList<>(view.services().size());
         int instances = 0;
-        for (ServiceView service : view.services().values()) {
+        for (ServiceInstancesView service : view.services().values()) {
             apps.add(app(service));
             instances += service.instances().size();
         }
@@ -89,15 +89,15 @@ final class FormCache {
         return body;
     }
 
-    App app(ServiceView service) {
+    App app(ServiceInstancesView service) {
         List<Part> parts = new ArrayList<>(service.instances().size());
-        for (Instance instance : service.instances()) {
+        for (RegisteredInstance instance : service.instances()) {
             parts.add(part(instance, Kind.ADDED));
         }
         return new App(service.service(), parts);
     }
 
-    Part part(Instance instance, Kind kind) {
+    Part part(RegisteredInstance instance, Kind kind) {
         Encoded present = encoded.get(instance.key());
         if (present == null
                 || present.revision != instance.revision()
@@ -126,7 +126,7 @@ final class FormCache {
         encoded.keySet()
                 .removeIf(
                         key -> {
-                            ServiceView service = view.service(key.service());
+                            ServiceInstancesView service = view.service(key.service());
                             return service == null
                                     || service.instances().stream()
                                             .noneMatch(instance -> instance.key().equals(key));

@@ -1,14 +1,14 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseView;
-import io.mainstay.registry.api.Origin;
+import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.ProtectionView;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryTotals;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RenewOutcome;
@@ -20,16 +20,16 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /// Passes every call on; who extends it looks at some.
-abstract class ForwardingRegistry implements Registry {
+abstract class ForwardingRegistry implements ServiceRegistry {
 
-    final Registry registry;
+    final ServiceRegistry registry;
 
-    ForwardingRegistry(Registry registry) {
+    ForwardingRegistry(ServiceRegistry registry) {
         this.registry = registry;
     }
 
     @Override
-    public void register(Registration registration, Origin origin, Consumer<ChangeOutcome> done) {
+    public void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
         registry.register(registration, origin, done);
     }
 
@@ -39,13 +39,13 @@ abstract class ForwardingRegistry implements Registry {
     }
 
     @Override
-    public void override(InstanceKey key, InstanceStatus status, Consumer<ChangeOutcome> done) {
+    public void override(InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
         registry.override(key, status, done);
     }
 
     @Override
     public void clearOverride(
-            InstanceKey key, InstanceStatus declared, Consumer<ChangeOutcome> done) {
+            InstanceKey key, ServiceInstanceStatus declared, Consumer<ChangeOutcome> done) {
         registry.clearOverride(key, declared, done);
     }
 
@@ -56,7 +56,7 @@ abstract class ForwardingRegistry implements Registry {
     }
 
     @Override
-    public RenewOutcome renew(InstanceKey key, long ownerStampMs, Origin origin) {
+    public RenewOutcome renew(InstanceKey key, long ownerStampMs, ClientOrigin origin) {
         return registry.renew(key, ownerStampMs, origin);
     }
 
@@ -71,7 +71,7 @@ abstract class ForwardingRegistry implements Registry {
     }
 
     @Override
-    public Optional<Instance> instance(InstanceKey key) {
+    public Optional<RegisteredInstance> instance(InstanceKey key) {
         return registry.instance(key);
     }
 
@@ -96,8 +96,8 @@ abstract class ForwardingRegistry implements Registry {
     }
 
     @Override
-    public void weigh(InstanceKey key, int weight, Consumer<ChangeOutcome> done) {
-        registry.weigh(key, weight, done);
+    public void overrideWeight(InstanceKey key, int weight, Consumer<ChangeOutcome> done) {
+        registry.overrideWeight(key, weight, done);
     }
 
     @Override

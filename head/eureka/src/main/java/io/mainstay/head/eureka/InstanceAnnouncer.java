@@ -3,12 +3,12 @@ package io.mainstay.head.eureka;
 import io.mainstay.common.NodeServices;
 import io.mainstay.head.base.Announcer;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RenewOutcome;
 
 import org.slf4j.Logger;
@@ -22,11 +22,11 @@ final class InstanceAnnouncer implements Announcer {
 
     private static final Logger LOG = LoggerFactory.getLogger(InstanceAnnouncer.class);
 
-    private static final Lease LEASE = new Lease(5_000, 15_000);
+    private static final LeaseTerms LEASE = new LeaseTerms(5_000, 15_000);
     private static final int WEIGHT = 100;
 
-    private final Registry registry;
-    private final Registration registration;
+    private final ServiceRegistry registry;
+    private final InstanceRegistration registration;
     private volatile boolean isPending;
 
     /// An instance that an earlier process left is registered again all the same.
@@ -38,14 +38,14 @@ final class InstanceAnnouncer implements Announcer {
         services.register(
                 InRegistry.class,
                 (service, host, port) ->
-                        new InstanceAnnouncer(services.get(Registry.class), service, host, port));
+                        new InstanceAnnouncer(services.get(ServiceRegistry.class), service, host, port));
     }
 
-    private InstanceAnnouncer(Registry registry, String service, String host, int port) {
+    private InstanceAnnouncer(ServiceRegistry registry, String service, String host, int port) {
         this.registry = registry;
         String id = "%s:%s:%d".formatted(host, service, port);
         this.registration =
-                new Registration(
+                new InstanceRegistration(
                         new InstanceKey(
                                 InstanceKey.DEFAULT_NAMESPACE,
                                 service.toUpperCase(Locale.ROOT),
@@ -53,8 +53,8 @@ final class InstanceAnnouncer implements Announcer {
                         id,
                         host,
                         host,
-                        new Instance.Endpoint(port, true),
-                        new Instance.Endpoint(0, false),
+                        new RegisteredInstance.Endpoint(port, true),
+                        new RegisteredInstance.Endpoint(0, false),
                         service,
                         service,
                         "",
@@ -62,7 +62,7 @@ final class InstanceAnnouncer implements Announcer {
                         new TreeMap<>(),
                         new TreeMap<>(),
                         new TreeMap<>(),
-                        InstanceStatus.UP,
+                        ServiceInstanceStatus.UP,
                         null,
                         LEASE,
                         0);
@@ -80,7 +80,7 @@ final class InstanceAnnouncer implements Announcer {
                 registration,
                 outcome -> {
                     isRegistered = outcome instanceof ChangeOutcome.Done;
-                    if (outcome instanceof ChangeOutcome.Refused(var reason, String why)
+                    if (outcome instanceof ChangeOutcome.Rejected(var reason, String why)
                             && reason != ChangeOutcome.Reason.UNAVAILABLE
                             && !hasWarned) {
                         hasWarned = true;

@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /// An instance in Eureka's words: what both writers put out.
 ///
 /// @param instance of the registry
-record InstanceFields(Instance instance) {
+record InstanceFields(RegisteredInstance instance) {
 
     private static final String DEFAULT_DATA_CENTER_CLASS =
             "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo";
@@ -35,7 +35,7 @@ record InstanceFields(Instance instance) {
 
     /// The owner's, and an operator's weight where Spring Cloud's weighted load balancer looks for one.
     Map<String, String> metadata() {
-        if (!instance.weightOverridden()) {
+        if (!instance.isWeightOverridden()) {
             return instance.metadata();
         }
         Map<String, String> metadata = new TreeMap<>(instance.metadata());

@@ -1,7 +1,7 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.Instance;
-import io.mainstay.registry.api.Instance.Endpoint;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -21,7 +21,7 @@ final class InstanceJson {
 
     private InstanceJson() {}
 
-    static byte[] encode(Instance instance, boolean compact) {
+    static byte[] encode(RegisteredInstance instance, boolean compact) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(TYPICAL_BYTES);
         byte[] encoded;
         try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
@@ -52,7 +52,7 @@ final class InstanceJson {
     }
 
     private static void writeFull(JsonGenerator json, InstanceFields fields) {
-        Instance instance = fields.instance();
+        RegisteredInstance instance = fields.instance();
         writeIdentity(json, instance);
         json.writeStringProperty("status", fields.status());
         json.writeStringProperty("overriddenStatus", fields.overriddenStatus());
@@ -81,7 +81,7 @@ final class InstanceJson {
     }
 
     private static void writeCompact(JsonGenerator json, InstanceFields fields) {
-        Instance instance = fields.instance();
+        RegisteredInstance instance = fields.instance();
         writeIdentity(json, instance);
         json.writeStringProperty("status", fields.status());
         writePort(json, "port", instance.port());
@@ -92,7 +92,7 @@ final class InstanceJson {
         json.writeNumberProperty("lastUpdatedTimestamp", instance.changedMs());
     }
 
-    private static void writeIdentity(JsonGenerator json, Instance instance) {
+    private static void writeIdentity(JsonGenerator json, RegisteredInstance instance) {
         json.writeStringProperty("instanceId", instance.key().instanceId());
         json.writeStringProperty("hostName", instance.host());
         json.writeStringProperty("app", instance.key().service());
@@ -120,7 +120,7 @@ final class InstanceJson {
 
     /// Beats are soft state and no part of a revision: the last renewal shown is the registration's time, never later than the truth.
     private static void writeLease(JsonGenerator json, InstanceFields fields) {
-        Instance instance = fields.instance();
+        RegisteredInstance instance = fields.instance();
         json.writeObjectPropertyStart("leaseInfo");
         json.writeNumberProperty("renewalIntervalInSecs", fields.renewalSeconds());
         json.writeNumberProperty("durationInSecs", fields.durationSeconds());
@@ -131,7 +131,7 @@ final class InstanceJson {
         json.writeEndObject();
     }
 
-    private static void writeVips(JsonGenerator json, Instance instance) {
+    private static void writeVips(JsonGenerator json, RegisteredInstance instance) {
         if (!instance.vip().isEmpty()) {
             json.writeStringProperty("vipAddress", instance.vip());
         }

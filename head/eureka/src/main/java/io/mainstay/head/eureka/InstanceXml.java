@@ -1,7 +1,7 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.Instance;
-import io.mainstay.registry.api.Instance.Endpoint;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -14,7 +14,7 @@ final class InstanceXml {
 
     private InstanceXml() {}
 
-    static byte[] encode(Instance instance, boolean compact) {
+    static byte[] encode(RegisteredInstance instance, boolean compact) {
         InstanceFields fields = new InstanceFields(instance);
         StringBuilder xml = new StringBuilder(1_600);
         xml.append("    <instance>\n");
@@ -125,7 +125,7 @@ final class InstanceXml {
     }
 
     private static void lease(StringBuilder xml, InstanceFields fields) {
-        Instance instance = fields.instance();
+        RegisteredInstance instance = fields.instance();
         xml.append(INDENT).append("<leaseInfo>\n");
         number(xml, "renewalIntervalInSecs", fields.renewalSeconds());
         number(xml, "durationInSecs", fields.durationSeconds());

@@ -2,9 +2,9 @@ package io.mainstay.head.eureka;
 
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.Origin;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,13 +14,13 @@ final class InwardRegistry extends ForwardingRegistry {
 
     private final List<PeerOutbox> outboxes;
 
-    InwardRegistry(Registry registry, List<PeerOutbox> outboxes) {
+    InwardRegistry(ServiceRegistry registry, List<PeerOutbox> outboxes) {
         super(registry);
         this.outboxes = outboxes;
     }
 
     @Override
-    public void register(Registration registration, Origin origin, Consumer<ChangeOutcome> done) {
+    public void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
         outboxes.forEach(outbox -> outbox.registeredThere(registration.key()));
         super.register(registration, origin, done);
     }

@@ -1,12 +1,12 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Origin;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RenewOutcome;
 
 import java.util.List;
@@ -19,32 +19,32 @@ final class OutwardRegistry extends ForwardingRegistry {
     private final List<PeerOutbox> outboxes;
     private final String namespace;
 
-    OutwardRegistry(Registry registry, String namespace, List<PeerOutbox> outboxes) {
+    OutwardRegistry(ServiceRegistry registry, String namespace, List<PeerOutbox> outboxes) {
         super(registry);
         this.namespace = namespace;
         this.outboxes = outboxes;
     }
 
     @Override
-    public void register(Registration registration, Origin origin, Consumer<ChangeOutcome> done) {
+    public void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
         super.register(
                 registration, origin, telling(registration.key(), PeerOutbox.REGISTER, 0, done));
     }
 
     @Override
     public void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
-        long stamp = registry.instance(key).map(Instance::ownerStampMs).orElse(0L);
+        long stamp = registry.instance(key).map(RegisteredInstance::ownerStampMs).orElse(0L);
         super.cancel(key, telling(key, PeerOutbox.CANCEL, stamp, done));
     }
 
     @Override
-    public void override(InstanceKey key, InstanceStatus status, Consumer<ChangeOutcome> done) {
+    public void override(InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
         super.override(key, status, telling(key, PeerOutbox.STATUS, 0, done));
     }
 
     @Override
     public void clearOverride(
-            InstanceKey key, InstanceStatus declared, Consumer<ChangeOutcome> done) {
+            InstanceKey key, ServiceInstanceStatus declared, Consumer<ChangeOutcome> done) {
         super.clearOverride(key, declared, telling(key, PeerOutbox.STATUS, 0, done));
     }
 
@@ -55,7 +55,7 @@ final class OutwardRegistry extends ForwardingRegistry {
     }
 
     @Override
-    public RenewOutcome renew(InstanceKey key, long ownerStampMs, Origin origin) {
+    public RenewOutcome renew(InstanceKey key, long ownerStampMs, ClientOrigin origin) {
         RenewOutcome outcome = super.renew(key, ownerStampMs, origin);
         if (outcome == RenewOutcome.RENEWED) {
             tell(key, PeerOutbox.BEAT, 0);

@@ -2,11 +2,11 @@ package io.mainstay.head.eureka;
 
 import io.mainstay.head.eureka.Envelope.Part;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Origin;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView.Kind;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -31,7 +31,7 @@ final class PeerBatch {
 
     private static final byte[] NONE = new byte[0];
 
-    private final Registry registry;
+    private final ServiceRegistry registry;
     private final EurekaChanges changes;
     private final String namespace;
     private final HttpServerRequest request;
@@ -40,7 +40,7 @@ final class PeerBatch {
     private final ItemAnswer[] answers;
 
     private PeerBatch(
-            Registry registry,
+            ServiceRegistry registry,
             EurekaChanges changes,
             String namespace,
             HttpServerRequest request,
@@ -55,7 +55,7 @@ final class PeerBatch {
     }
 
     static void run(
-            Registry registry,
+            ServiceRegistry registry,
             EurekaChanges changes,
             String namespace,
             HttpServerRequest request,
@@ -100,17 +100,17 @@ final class PeerBatch {
             }
             case "Cancel" -> registry.cancel(key, outcome -> later(at, outcome));
             case "StatusUpdate" -> {
-                InstanceStatus status = EurekaChanges.exact(item.text("status"));
+                ServiceInstanceStatus status = EurekaChanges.exact(item.text("status"));
                 if (status == null) {
                     return new ItemAnswer(500, NONE);
                 }
                 registry.override(key, status, outcome -> later(at, outcome));
             }
             case "DeleteStatusOverride" -> {
-                InstanceStatus status = EurekaChanges.exact(item.text("status"));
+                ServiceInstanceStatus status = EurekaChanges.exact(item.text("status"));
                 registry.clearOverride(
                         key,
-                        status == null ? InstanceStatus.UNKNOWN : status,
+                        status == null ? ServiceInstanceStatus.UNKNOWN : status,
                         outcome -> later(at, outcome));
             }
             default -> throw new BadInputException("Unknown action");
@@ -121,8 +121,8 @@ final class PeerBatch {
     /// 404: the peer sends the registration. 409: ours is newer, the peer takes it over.
     private ItemAnswer beat(InstanceKey key, ReplicationItem item) {
         long stamp = EurekaChanges.stamp(item.text("lastDirtyTimestamp"));
-        Optional<Instance> newer = changes.newer(key, stamp);
-        int status = changes.renew(registry, key, stamp, Origin.UNKNOWN);
+        Optional<RegisteredInstance> newer = changes.newer(key, stamp);
+        int status = changes.renew(registry, key, stamp, ClientOrigin.UNKNOWN);
         if (status == 404) {
             takeOverride(key, stamp, item);
         }
@@ -136,10 +136,10 @@ final class PeerBatch {
 
     /// The peer's registration is newer and follows; its override goes before ours at once, as at Netflix's server.
     private void takeOverride(InstanceKey key, long stamp, ReplicationItem item) {
-        InstanceStatus theirs = EurekaChanges.exact(item.text("overriddenStatus"));
-        Optional<Instance> ours = registry.instance(key);
+        ServiceInstanceStatus theirs = EurekaChanges.exact(item.text("overriddenStatus"));
+        Optional<RegisteredInstance> ours = registry.instance(key);
         if (theirs != null
-                && theirs != InstanceStatus.UNKNOWN
+                && theirs != ServiceInstanceStatus.UNKNOWN
                 && ours.isPresent()
                 && ours.get().ownerStampMs() < stamp
                 && ours.get().override() != theirs) {

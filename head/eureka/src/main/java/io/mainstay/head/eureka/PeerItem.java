@@ -1,8 +1,8 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +16,8 @@ import java.util.List;
 record PeerItem(
         InstanceKey key,
         Action action,
-        @Nullable Instance instance,
-        InstanceStatus status,
+        @Nullable RegisteredInstance instance,
+        ServiceInstanceStatus status,
         PeerOutbox.Entry entry) {
 
     /// The words of the protocol.
@@ -30,9 +30,9 @@ record PeerItem(
     }
 
     /// Two at most. The override goes first: the registration after it carries the status that came out of both.
-    static List<PeerItem> of(InstanceKey key, @Nullable Instance instance, PeerOutbox.Entry entry) {
+    static List<PeerItem> of(InstanceKey key, @Nullable RegisteredInstance instance, PeerOutbox.Entry entry) {
         if (entry.has(PeerOutbox.CANCEL)) {
-            return List.of(new PeerItem(key, Action.Cancel, null, InstanceStatus.UNKNOWN, entry));
+            return List.of(new PeerItem(key, Action.Cancel, null, ServiceInstanceStatus.UNKNOWN, entry));
         }
         if (instance == null) {
             return List.of();
@@ -47,7 +47,7 @@ record PeerItem(
         if (!entry.has(PeerOutbox.STATUS)) {
             return List.of(last);
         }
-        InstanceStatus override = instance.override();
+        ServiceInstanceStatus override = instance.override();
         PeerItem status =
                 override == null
                         ? new PeerItem(

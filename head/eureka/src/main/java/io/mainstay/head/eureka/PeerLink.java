@@ -1,9 +1,9 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.platform.Platform;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,7 @@ final class PeerLink {
 
     private final PeerUrl url;
     private final Platform platform;
-    private final Registry inward;
+    private final ServiceRegistry inward;
     private final PeerClient client;
     private final PeerOutbox outbox;
     private final PeerSync sync;
@@ -41,7 +41,7 @@ final class PeerLink {
     PeerLink(
             PeerUrl url,
             Platform platform,
-            Registry inward,
+            ServiceRegistry inward,
             String namespace,
             PeerClient client,
             PeerOutbox outbox) {
@@ -142,7 +142,7 @@ final class PeerLink {
     }
 
     private void answered(PeerItem item, PeerJson.ItemAnswer answer) {
-        Instance instance = item.instance();
+        RegisteredInstance instance = item.instance();
         if (instance == null) {
             if (answer.status() < 300 || answer.status() == 404) {
                 outbox.untold(item.key());

@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
 
 import org.jspecify.annotations.Nullable;
@@ -72,7 +72,7 @@ final class PeerOutbox {
         entries.computeIfPresent(key, (same, entry) -> entry.has(CANCEL) ? null : entry);
     }
 
-    void told(Instance instance) {
+    void told(RegisteredInstance instance) {
         told.put(instance.key(), instance.ownerStampMs());
     }
 

@@ -1,11 +1,11 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.ServiceInstancesView;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,12 +30,12 @@ final class PeerSync {
     /// @param owed of our own instances are missing or older there
     record Outcome(int there, int taken, int owed) {}
 
-    private final Registry inward;
+    private final ServiceRegistry inward;
     private final String namespace;
     private final PeerClient client;
     private final PeerOutbox outbox;
 
-    PeerSync(Registry inward, String namespace, PeerClient client, PeerOutbox outbox) {
+    PeerSync(ServiceRegistry inward, String namespace, PeerClient client, PeerOutbox outbox) {
         this.inward = inward;
         this.namespace = namespace;
         this.client = client;
@@ -54,9 +54,9 @@ final class PeerSync {
         int owed = 0;
         for (InstanceDocument document : documents) {
             try {
-                Registration theirs = copy(document);
+                InstanceRegistration theirs = copy(document);
                 there.add(theirs.key());
-                Instance ours = inward.instance(theirs.key()).orElse(null);
+                RegisteredInstance ours = inward.instance(theirs.key()).orElse(null);
                 if (takes(ours, theirs)) {
                     taken++;
                     inward.register(theirs, outcome -> {});
@@ -72,21 +72,21 @@ final class PeerSync {
 
     /// What the peer sent as newer than ours.
     void adopt(InstanceDocument document) throws BadInputException {
-        Registration theirs = copy(document);
-        Instance ours = inward.instance(theirs.key()).orElse(null);
-        InstanceStatus override = theirs.override();
+        InstanceRegistration theirs = copy(document);
+        RegisteredInstance ours = inward.instance(theirs.key()).orElse(null);
+        ServiceInstanceStatus override = theirs.override();
         if (override != null && ours != null && ours.override() != override) {
             inward.override(theirs.key(), override, outcome -> {});
         }
         inward.register(theirs, outcome -> {});
     }
 
-    private Registration copy(InstanceDocument document) throws BadInputException {
+    private InstanceRegistration copy(InstanceDocument document) throws BadInputException {
         String app = Objects.requireNonNullElse(document.text("app"), "").toUpperCase(Locale.ROOT);
         return RegistrationMapping.registration(document, namespace, Names.checked(app), true);
     }
 
-    private boolean takes(@Nullable Instance ours, Registration theirs) {
+    private boolean takes(@Nullable RegisteredInstance ours, InstanceRegistration theirs) {
         if (ours != null) {
             return theirs.ownerStampMs() > ours.ownerStampMs();
         }
@@ -98,7 +98,7 @@ final class PeerSync {
     }
 
     /// Both have it. Returns whether the peer is to be told of it.
-    private boolean compared(Instance ours, Registration theirs)
+    private boolean compared(RegisteredInstance ours, InstanceRegistration theirs)
             throws IOException, InterruptedException, BadInputException {
         boolean own = RegistrationMapping.isOwn(ours);
         if (own) {
@@ -116,7 +116,7 @@ final class PeerSync {
 
     /// An override set here while the peer was away goes there. Else the peer's wins for its own instances, and for ours one that is set
     /// anywhere: what was drained stays drained.
-    private void alignOverride(Instance ours, boolean own)
+    private void alignOverride(RegisteredInstance ours, boolean own)
             throws IOException, InterruptedException, BadInputException {
         PeerOutbox.Entry waiting = outbox.peek(ours.key());
         if (waiting != null && waiting.has(PeerOutbox.STATUS)) {
@@ -132,7 +132,7 @@ final class PeerSync {
             return;
         }
         InstanceDocument document = JsonReader.instance(answer.body());
-        InstanceStatus theirs = RegistrationMapping.override(document);
+        ServiceInstanceStatus theirs = RegistrationMapping.override(document);
         if (theirs == ours.override()) {
             return;
         }
@@ -141,16 +141,16 @@ final class PeerSync {
         } else if (theirs != null) {
             inward.override(ours.key(), theirs, outcome -> {});
         } else {
-            InstanceStatus status =
-                    RegistrationMapping.status(document.text("status"), InstanceStatus.UNKNOWN);
+            ServiceInstanceStatus status =
+                    RegistrationMapping.status(document.text("status"), ServiceInstanceStatus.UNKNOWN);
             inward.clearOverride(ours.key(), status, outcome -> {});
         }
     }
 
     private int missing(Set<InstanceKey> there) {
         int missing = 0;
-        for (ServiceView service : inward.view(namespace).services().values()) {
-            for (Instance instance : service.instances()) {
+        for (ServiceInstancesView service : inward.view(namespace).services().values()) {
+            for (RegisteredInstance instance : service.instances()) {
                 if (RegistrationMapping.isOwn(instance) && !there.contains(instance.key())) {
                     outbox.add(instance.key(), PeerOutbox.REGISTER, 0);
                     missing++;

@@ -1,11 +1,11 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.Instance;
-import io.mainstay.registry.api.Instance.Endpoint;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
-import io.mainstay.registry.api.Registration;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.InstanceRegistration;
 
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +49,7 @@ final class RegistrationMapping {
 
     /// @param app service name of the path, in upper case
     /// @param copy whether a peer sent it rather than its owner
-    static Registration registration(
+    static InstanceRegistration registration(
             InstanceDocument document, String namespace, String app, boolean copy)
             throws BadInputException {
         String host = text(document, "hostName");
@@ -67,7 +67,7 @@ final class RegistrationMapping {
         require(!text(document, "dataCenterInfo.name").isBlank(), "Missing dataCenterInfo Name");
         Names.checked(id);
         String zone = document.metadata().get("zone");
-        return new Registration(
+        return new InstanceRegistration(
                 new InstanceKey(namespace, app, id),
                 id,
                 host,
@@ -81,7 +81,7 @@ final class RegistrationMapping {
                 new TreeMap<>(),
                 document.metadata(),
                 attributes(document, copy),
-                status(document.text("status"), InstanceStatus.UP),
+                status(document.text("status"), ServiceInstanceStatus.UP),
                 override(document),
                 lease(document),
                 number(document, "lastDirtyTimestamp", 0));
@@ -89,7 +89,7 @@ final class RegistrationMapping {
 
     /// Netflix's server leaves the status as it is where an owner whose instance is UP or OUT_OF_SERVICE registers it again as either: that is
     /// for operators to change, with an override. A copy is taken as the peer has it.
-    static Registration afterHeld(Registration r, @Nullable Instance held) {
+    static InstanceRegistration afterHeld(InstanceRegistration r, @Nullable RegisteredInstance held) {
         if (held == null
                 || held.override() != null
                 || r.override() != null
@@ -101,21 +101,21 @@ final class RegistrationMapping {
         return r.withDeclared(held.status());
     }
 
-    private static boolean mayServe(InstanceStatus status) {
-        return status == InstanceStatus.UP || status == InstanceStatus.OUT_OF_SERVICE;
+    private static boolean mayServe(ServiceInstanceStatus status) {
+        return status == ServiceInstanceStatus.UP || status == ServiceInstanceStatus.OUT_OF_SERVICE;
     }
 
     /// As Eureka reads a status: unknown words mean UNKNOWN.
-    static InstanceStatus status(@Nullable String word, InstanceStatus absent) {
+    static ServiceInstanceStatus status(@Nullable String word, ServiceInstanceStatus absent) {
         if (word == null || word.isBlank()) {
             return absent;
         }
-        for (InstanceStatus status : InstanceStatus.values()) {
+        for (ServiceInstanceStatus status : ServiceInstanceStatus.values()) {
             if (status.name().equalsIgnoreCase(word.strip())) {
                 return status;
             }
         }
-        return InstanceStatus.UNKNOWN;
+        return ServiceInstanceStatus.UNKNOWN;
     }
 
     /// Without an id of its own an instance is named by its data centre, then by its host.
@@ -141,24 +141,24 @@ final class RegistrationMapping {
     }
 
     /// Nonsense is brought into the range that the registry takes, as Netflix's server takes it, too.
-    private static Lease lease(InstanceDocument document) throws BadInputException {
+    private static LeaseTerms lease(InstanceDocument document) throws BadInputException {
         long interval = number(document, "leaseInfo.renewalIntervalInSecs", 0);
         long duration = number(document, "leaseInfo.durationInSecs", 0);
         interval = Math.clamp(interval <= 0 ? DEFAULT_RENEWAL_SECONDS : interval, 1, 3_600);
         duration = duration <= 0 ? DEFAULT_DURATION_SECONDS : duration;
         duration = Math.clamp(duration, interval, 86_400);
-        return new Lease((int) interval * 1_000, (int) duration * 1_000);
+        return new LeaseTerms((int) interval * 1_000, (int) duration * 1_000);
     }
 
     /// Whether this instance was registered here, not at a peer.
-    static boolean isOwn(Instance instance) {
+    static boolean isOwn(RegisteredInstance instance) {
         return !instance.attributes().containsKey(COPY);
     }
 
     /// No status, or UNKNOWN, is no override.
-    static @Nullable InstanceStatus override(InstanceDocument document) {
-        InstanceStatus override = status(document.text("overriddenStatus"), InstanceStatus.UNKNOWN);
-        return override == InstanceStatus.UNKNOWN ? null : override;
+    static @Nullable ServiceInstanceStatus override(InstanceDocument document) {
+        ServiceInstanceStatus override = status(document.text("overriddenStatus"), ServiceInstanceStatus.UNKNOWN);
+        return override == ServiceInstanceStatus.UNKNOWN ? null : override;
     }
 
     private static TreeMap<String, String> attributes(InstanceDocument document, boolean copy) {

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.mainstay.head.web.EventLoops;
 import io.mainstay.platform.real.RealPlatform;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Registration;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.InstanceRegistration;
 import io.vertx.core.Vertx;
 
 import org.junit.jupiter.api.AfterEach;
@@ -70,7 +70,7 @@ class EurekaPeersTest {
                 .formatted(id, overridden, stamp);
     }
 
-    private static Registration registration(String id, long stamp) throws Exception {
+    private static InstanceRegistration registration(String id, long stamp) throws Exception {
         byte[] json = instance(id, stamp, "UNKNOWN").getBytes(StandardCharsets.UTF_8);
         return RegistrationMapping.registration(
                 JsonReader.instance(json), InstanceKey.DEFAULT_NAMESPACE, "ORDERS", false);
@@ -89,9 +89,9 @@ class EurekaPeersTest {
         peer.applications = FakeEurekaServer.applications(instance("i1", 5, "OUT_OF_SERVICE"));
         registerHere("own", 5);
         link();
-        Instance copy = registry.instance(key("i1")).orElseThrow();
+        RegisteredInstance copy = registry.instance(key("i1")).orElseThrow();
         assertThat(RegistrationMapping.isOwn(copy)).isFalse();
-        assertThat(copy.status()).isEqualTo(InstanceStatus.OUT_OF_SERVICE);
+        assertThat(copy.status()).isEqualTo(ServiceInstanceStatus.OUT_OF_SERVICE);
         awaitTold("Register own");
         assertThat(peer.told).doesNotContain("Register i1");
         String basic =
@@ -105,7 +105,7 @@ class EurekaPeersTest {
         link();
         peers.inward().register(registration("i1", 5), outcome -> {});
         peers.inward().renew(key("i1"), 5);
-        peers.inward().override(key("i1"), InstanceStatus.DOWN, outcome -> {});
+        peers.inward().override(key("i1"), ServiceInstanceStatus.DOWN, outcome -> {});
         peers.inward().cancel(key("i1"), outcome -> {});
         registerHere("last", 5);
         awaitTold("Register last");
@@ -132,9 +132,9 @@ class EurekaPeersTest {
         await().atMost(SOON)
                 .untilAsserted(
                         () -> {
-                            Instance taken = registry.instance(key("i1")).orElseThrow();
+                            RegisteredInstance taken = registry.instance(key("i1")).orElseThrow();
                             assertThat(taken.ownerStampMs()).isEqualTo(9);
-                            assertThat(taken.status()).isEqualTo(InstanceStatus.OUT_OF_SERVICE);
+                            assertThat(taken.status()).isEqualTo(ServiceInstanceStatus.OUT_OF_SERVICE);
                         });
     }
 
@@ -145,8 +145,8 @@ class EurekaPeersTest {
         awaitTold("Register gone");
         peer.status = 503;
         registerHere("i1", 5);
-        peers.outward().override(key("i1"), InstanceStatus.DOWN, outcome -> {});
-        peers.outward().clearOverride(key("i1"), InstanceStatus.UP, outcome -> {});
+        peers.outward().override(key("i1"), ServiceInstanceStatus.DOWN, outcome -> {});
+        peers.outward().clearOverride(key("i1"), ServiceInstanceStatus.UP, outcome -> {});
         peers.outward().cancel(key("gone"), outcome -> {});
         await().atMost(SOON).until(() -> !peers.linked());
         peer.applications = FakeEurekaServer.applications(instance("gone", 5, "UNKNOWN"));

@@ -1,20 +1,20 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseView;
-import io.mainstay.registry.api.Origin;
+import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.ProtectionView;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryTotals;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Change;
 import io.mainstay.registry.api.RegistryView.Kind;
 import io.mainstay.registry.api.RenewOutcome;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstancesView;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,23 +28,23 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// A registry in a map, for tests of heads: exact about what changes, without leases, log or protection. Time stands at [#NOW_MS].
-final class MapRegistry implements Registry {
+final class MapRegistry implements ServiceRegistry {
 
     static final long NOW_MS = 1_700_000_000_000L;
 
-    private final TreeMap<InstanceKey, Instance> instances = new TreeMap<>();
+    private final TreeMap<InstanceKey, RegisteredInstance> instances = new TreeMap<>();
     private final Map<InstanceKey, Change> recent = new TreeMap<>();
     private long revision;
     private volatile Map<String, RegistryView> views = Map.of();
 
     @Override
-    public synchronized void register(Registration r, Origin origin, Consumer<ChangeOutcome> done) {
-        Instance old = instances.get(r.key());
+    public synchronized void register(InstanceRegistration r, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+        RegisteredInstance old = instances.get(r.key());
         revision++;
-        InstanceStatus override =
+        ServiceInstanceStatus override =
                 old != null && old.override() != null ? old.override() : r.override();
-        Instance instance =
-                new Instance(
+        RegisteredInstance instance =
+                new RegisteredInstance(
                         r.key(),
                         r.holder(),
                         r.host(),
@@ -62,7 +62,7 @@ final class MapRegistry implements Registry {
                         override,
                         r.lease(),
                         NOW_MS,
-                        r.declared() == InstanceStatus.UP ? NOW_MS : 0,
+                        r.declared() == ServiceInstanceStatus.UP ? NOW_MS : 0,
                         NOW_MS,
                         r.ownerStampMs(),
                         revision,
@@ -73,7 +73,7 @@ final class MapRegistry implements Registry {
 
     @Override
     public synchronized void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
-        Instance old = instances.remove(key);
+        RegisteredInstance old = instances.remove(key);
         if (old == null) {
             done.accept(new ChangeOutcome.NotFound());
             return;
@@ -85,13 +85,13 @@ final class MapRegistry implements Registry {
     }
 
     @Override
-    public void override(InstanceKey key, InstanceStatus status, Consumer<ChangeOutcome> done) {
+    public void override(InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
         change(key, status, status, null, done);
     }
 
     @Override
     public void clearOverride(
-            InstanceKey key, InstanceStatus declared, Consumer<ChangeOutcome> done) {
+            InstanceKey key, ServiceInstanceStatus declared, Consumer<ChangeOutcome> done) {
         change(key, declared, null, null, done);
     }
 
@@ -103,11 +103,11 @@ final class MapRegistry implements Registry {
 
     private synchronized void change(
             InstanceKey key,
-            @Nullable InstanceStatus declared,
-            @Nullable InstanceStatus override,
+            @Nullable ServiceInstanceStatus declared,
+            @Nullable ServiceInstanceStatus override,
             @Nullable SortedMap<String, String> entries,
             Consumer<ChangeOutcome> done) {
-        Instance old = instances.get(key);
+        RegisteredInstance old = instances.get(key);
         if (old == null) {
             done.accept(new ChangeOutcome.NotFound());
             return;
@@ -117,8 +117,8 @@ final class MapRegistry implements Registry {
             metadata.putAll(entries);
         }
         revision++;
-        Instance changed =
-                new Instance(
+        RegisteredInstance changed =
+                new RegisteredInstance(
                         key,
                         old.holder(),
                         old.host(),
@@ -145,7 +145,7 @@ final class MapRegistry implements Registry {
         done.accept(new ChangeOutcome.Done(revision));
     }
 
-    private void put(Instance instance, Kind kind) {
+    private void put(RegisteredInstance instance, Kind kind) {
         instances.put(instance.key(), instance);
         recent.put(instance.key(), new Change(kind, instance, revision, NOW_MS));
         views = build();
@@ -158,9 +158,9 @@ final class MapRegistry implements Registry {
     }
 
     private RegistryView build(String namespace) {
-        TreeMap<String, List<Instance>> lists = new TreeMap<>();
-        TreeMap<InstanceStatus, Integer> counts = new TreeMap<>();
-        for (Instance instance : instances.values()) {
+        TreeMap<String, List<RegisteredInstance>> lists = new TreeMap<>();
+        TreeMap<ServiceInstanceStatus, Integer> counts = new TreeMap<>();
+        for (RegisteredInstance instance : instances.values()) {
             if (!instance.key().namespace().equals(namespace)) {
                 continue;
             }
@@ -168,12 +168,12 @@ final class MapRegistry implements Registry {
                     .add(instance);
             counts.merge(instance.status(), 1, Integer::sum);
         }
-        TreeMap<String, ServiceView> services = new TreeMap<>();
+        TreeMap<String, ServiceInstancesView> services = new TreeMap<>();
         lists.forEach(
                 (name, list) ->
                         services.put(
                                 name,
-                                new ServiceView(
+                                new ServiceInstancesView(
                                         namespace,
                                         name,
                                         revision,
@@ -181,7 +181,7 @@ final class MapRegistry implements Registry {
                                         list.stream()
                                                 .collect(
                                                         Collectors.groupingBy(
-                                                                Instance::status,
+                                                                RegisteredInstance::status,
                                                                 Collectors.summingInt(
                                                                         one -> 1))))));
         return new RegistryView(
@@ -195,8 +195,8 @@ final class MapRegistry implements Registry {
     }
 
     @Override
-    public synchronized RenewOutcome renew(InstanceKey key, long ownerStampMs, Origin origin) {
-        Instance instance = instances.get(key);
+    public synchronized RenewOutcome renew(InstanceKey key, long ownerStampMs, ClientOrigin origin) {
+        RegisteredInstance instance = instances.get(key);
         if (instance == null) {
             return RenewOutcome.NOT_FOUND;
         }
@@ -219,7 +219,7 @@ final class MapRegistry implements Registry {
     }
 
     @Override
-    public synchronized Optional<Instance> instance(InstanceKey key) {
+    public synchronized Optional<RegisteredInstance> instance(InstanceKey key) {
         return Optional.ofNullable(instances.get(key));
     }
 
@@ -247,7 +247,7 @@ final class MapRegistry implements Registry {
     }
 
     @Override
-    public void weigh(InstanceKey key, int weight, Consumer<ChangeOutcome> done) {
+    public void overrideWeight(InstanceKey key, int weight, Consumer<ChangeOutcome> done) {
         done.accept(new ChangeOutcome.NotFound());
     }
 

@@ -20,7 +20,7 @@ import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.platform.Threads.Handle;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -127,7 +127,7 @@ final class GatewayHead implements Head {
     }
 
     private static Balancer balancer(HeadContext context) {
-        Registry registry = context.services().get(Registry.class);
+        ServiceRegistry registry = context.services().get(ServiceRegistry.class);
         return new Balancer(
                 (namespace, service) -> registry.view(namespace).service(service),
                 context.settings().text(GatewayHeadFactory.ZONE.key()),

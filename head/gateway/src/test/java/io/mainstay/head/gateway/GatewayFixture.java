@@ -25,11 +25,11 @@ import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ServiceInstancesView;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,7 +50,7 @@ import java.util.function.Supplier;
 /// The gateway's port on loopback, with routes and instances of the test's choice.
 final class GatewayFixture implements AutoCloseable {
 
-    private final Map<String, ServiceView> services = new ConcurrentHashMap<>();
+    private final Map<String, ServiceInstancesView> services = new ConcurrentHashMap<>();
     private final TcpServer<ClientConnection> server =
             new TcpServer<>("gateway-test", new TcpLimits(1_000, Duration.ZERO));
     private final TreeMap<String, String> settings = new TreeMap<>();
@@ -202,16 +202,16 @@ final class GatewayFixture implements AutoCloseable {
 
     /// Registers instances on loopback.
     void service(String name, int... ports) {
-        List<Instance> instances = new ArrayList<>();
+        List<RegisteredInstance> instances = new ArrayList<>();
         for (int port : ports) {
             instances.add(
-                    new Instance(
+                    new RegisteredInstance(
                             new InstanceKey("default", name, "i" + port),
                             "",
                             "localhost",
                             "127.0.0.1",
-                            new Instance.Endpoint(port, true),
-                            new Instance.Endpoint(0, false),
+                            new RegisteredInstance.Endpoint(port, true),
+                            new RegisteredInstance.Endpoint(0, false),
                             "",
                             "",
                             "",
@@ -219,9 +219,9 @@ final class GatewayFixture implements AutoCloseable {
                             new TreeMap<>(),
                             new TreeMap<>(),
                             new TreeMap<>(),
-                            InstanceStatus.UP,
+                            ServiceInstanceStatus.UP,
                             null,
-                            new Lease(30_000, 90_000),
+                            new LeaseTerms(30_000, 90_000),
                             0,
                             0,
                             0,
@@ -229,7 +229,7 @@ final class GatewayFixture implements AutoCloseable {
                             1,
                             1));
         }
-        services.put(name, new ServiceView("default", name, 1, instances, Map.of()));
+        services.put(name, new ServiceInstancesView("default", name, 1, instances, Map.of()));
     }
 
     /// Sends bytes and reads until the gateway closes, or until there are as many answers.

@@ -1,12 +1,12 @@
 package io.mainstay.head.grpc;
 
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.Instance.Endpoint;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.push.Delta;
-import io.mainstay.registry.session.Session;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.push.ServiceDelta;
+import io.mainstay.registry.session.RegistrySession;
 import io.mainstay.registry.v1.Beat;
 import io.mainstay.registry.v1.Instance;
 import io.mainstay.registry.v1.Lost;
@@ -35,10 +35,10 @@ final class Frames {
     private Frames() {}
 
     /// What the owner of `session` wants registered. Its holder is the client, its lease the session's.
-    static Registration registration(Session session, Instance wanted) {
+    static InstanceRegistration registration(RegistrySession session, Instance wanted) {
         SortedMap<String, String> none = Collections.emptySortedMap();
         String host = wanted.getHost();
-        return new Registration(
+        return new InstanceRegistration(
                 key(session, wanted.getService(), wanted.getInstanceId()),
                 session.clientId(),
                 host,
@@ -58,7 +58,7 @@ final class Frames {
                 0);
     }
 
-    static InstanceKey key(Session session, String service, String instanceId) {
+    static InstanceKey key(RegistrySession session, String service, String instanceId) {
         return new InstanceKey(session.namespace(), service.toUpperCase(Locale.ROOT), instanceId);
     }
 
@@ -66,17 +66,17 @@ final class Frames {
         return new Endpoint(port.getNumber(), port.getEnabled());
     }
 
-    private static InstanceStatus status(Status status) {
+    private static ServiceInstanceStatus status(Status status) {
         return switch (status) {
-            case UP, STATUS_UNSPECIFIED -> InstanceStatus.UP;
-            case DOWN -> InstanceStatus.DOWN;
-            case STARTING -> InstanceStatus.STARTING;
-            case OUT_OF_SERVICE -> InstanceStatus.OUT_OF_SERVICE;
-            case STATUS_UNKNOWN, UNRECOGNIZED -> InstanceStatus.UNKNOWN;
+            case UP, STATUS_UNSPECIFIED -> ServiceInstanceStatus.UP;
+            case DOWN -> ServiceInstanceStatus.DOWN;
+            case STARTING -> ServiceInstanceStatus.STARTING;
+            case OUT_OF_SERVICE -> ServiceInstanceStatus.OUT_OF_SERVICE;
+            case STATUS_UNKNOWN, UNRECOGNIZED -> ServiceInstanceStatus.UNKNOWN;
         };
     }
 
-    private static Status status(InstanceStatus status) {
+    private static Status status(ServiceInstanceStatus status) {
         return switch (status) {
             case UP -> Status.UP;
             case DOWN -> Status.DOWN;
@@ -87,7 +87,7 @@ final class Frames {
     }
 
     /// The bytes of an update, the same for everybody who gets this delta.
-    static byte[] update(Delta delta) {
+    static byte[] update(ServiceDelta delta) {
         Update.Builder update =
                 Update.newBuilder()
                         .setService(delta.service())
@@ -99,7 +99,7 @@ final class Frames {
         return ServerFrame.newBuilder().setUpdate(update).build().toByteArray();
     }
 
-    private static Instance instance(io.mainstay.registry.api.Instance held) {
+    private static Instance instance(io.mainstay.registry.api.RegisteredInstance held) {
         return Instance.newBuilder()
                 .setService(held.key().service())
                 .setInstanceId(held.key().instanceId())
@@ -130,16 +130,16 @@ final class Frames {
                     result.setCode(Result.Code.DONE).setRevision(revision);
             case ChangeOutcome.NotFound notFound ->
                     result.setCode(Result.Code.NOT_FOUND).setMessage("There is no such instance.");
-            case ChangeOutcome.Refused refused ->
+            case ChangeOutcome.Rejected refused ->
                     result.setCode(
                                     switch (refused.reason()) {
                                         case INVALID -> Result.Code.INVALID;
                                         case LIMIT -> Result.Code.LIMIT;
                                         case STALE, UNAVAILABLE -> Result.Code.UNAVAILABLE;
                                     })
-                            .setMessage(refused.why());
+                            .setMessage(refused.message());
             case ChangeOutcome.Unknown unknown ->
-                    result.setCode(Result.Code.UNKNOWN).setMessage(unknown.why());
+                    result.setCode(Result.Code.UNKNOWN).setMessage(unknown.message());
         }
         return ServerFrame.newBuilder().setResult(result).build().toByteArray();
     }

@@ -3,12 +3,12 @@ package io.mainstay.head.grpc;
 import io.grpc.Status;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.Lease;
-import io.mainstay.registry.session.SessionTerms;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.session.RegistrySessionTerms;
 import io.mainstay.registry.v1.Hello;
 
 /// A Hello whose fields were checked and whose defaults were filled in.
-record Greeting(String clientId, String shown, String namespace, SessionTerms terms) {
+record Greeting(String clientId, String shown, String namespace, RegistrySessionTerms terms) {
 
     private static final int MAX_INTERVAL_MS = 3_600_000;
     private static final int MAX_LEASE_MS = 86_400_000;
@@ -25,7 +25,7 @@ record Greeting(String clientId, String shown, String namespace, SessionTerms te
             throw new RefusedException(
                     Status.INVALID_ARGUMENT, "A namespace has " + NamespaceName.RULE + ".");
         }
-        Lease usual = SessionTerms.DEFAULT.lease();
+        LeaseTerms usual = RegistrySessionTerms.DEFAULT.lease();
         int interval =
                 number(
                         "beat_interval_ms",
@@ -45,14 +45,14 @@ record Greeting(String clientId, String shown, String namespace, SessionTerms te
         int grace =
                 number(
                         "grace_ms",
-                        hello.hasGraceMs() ? hello.getGraceMs() : SessionTerms.DEFAULT.graceMs(),
+                        hello.hasGraceMs() ? hello.getGraceMs() : RegistrySessionTerms.DEFAULT.graceMs(),
                         0,
-                        SessionTerms.MAX_GRACE_MS);
+                        RegistrySessionTerms.MAX_GRACE_MS);
         return new Greeting(
                 clientId,
                 description.isEmpty() ? clientId : description,
                 namespace,
-                new SessionTerms(new Lease(interval, lease), grace));
+                new RegistrySessionTerms(new LeaseTerms(interval, lease), grace));
     }
 
     private static String text(String name, String value, int least, int most)

@@ -13,9 +13,9 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads.Handle;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
-import io.mainstay.registry.session.Sessions;
+import io.mainstay.registry.session.RegistrySessionManager;
 import io.mainstay.registry.v1.ClientFrame;
 import io.netty.handler.codec.http2.Http2Exception;
 
@@ -77,8 +77,8 @@ public final class GrpcHead implements Head {
     /// @throws PortUnavailableException with a sentence for people; also if certificate or key cannot be used
     public static GrpcHead start(
             GrpcHeadConfig config,
-            Registry registry,
-            Sessions sessions,
+            ServiceRegistry registry,
+            RegistrySessionManager sessions,
             PushEngine push,
             Authenticator authenticator,
             Platform platform)

@@ -1,6 +1,6 @@
 package io.mainstay.head.grpc;
 
-import io.mainstay.access.api.Port;
+import io.mainstay.access.api.AuthPort;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -8,10 +8,10 @@ import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.base.TlsKeys;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.service.RegistryService;
-import io.mainstay.registry.session.Sessions;
+import io.mainstay.registry.session.RegistrySessionManager;
 
 import java.io.IOException;
 import java.util.List;
@@ -32,9 +32,9 @@ public final class GrpcHeadFactory implements HeadFactory {
     @Override
     public Head start(HeadContext context) throws IOException {
         var services = context.services();
-        Registry registry = services.get(Registry.class);
-        Sessions sessions =
-                new Sessions(
+        ServiceRegistry registry = services.get(ServiceRegistry.class);
+        RegistrySessionManager sessions =
+                new RegistrySessionManager(
                         registry,
                         services.get(RegistryService.class)::evict,
                         context.platform().clock(),
@@ -52,7 +52,7 @@ public final class GrpcHeadFactory implements HeadFactory {
                         registry,
                         sessions,
                         services.get(PushEngine.class),
-                        PortAuthenticator.of(context, Port.GRPC),
+                        PortAuthenticator.of(context, AuthPort.GRPC),
                         context.platform());
         context.meters()
                 .gauge(Metric.of("mainstay.push.streams", "streams that are open"), head::streams);

@@ -10,17 +10,17 @@ import io.mainstay.head.base.Principal;
 import io.mainstay.head.base.Verdict;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.Origin;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry;
-import io.mainstay.registry.push.Delta;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.push.ServiceDelta;
 import io.mainstay.registry.push.PushEngine;
-import io.mainstay.registry.push.Selector;
-import io.mainstay.registry.push.Subscriber;
-import io.mainstay.registry.push.Subscription;
-import io.mainstay.registry.session.Connection;
-import io.mainstay.registry.session.Session;
-import io.mainstay.registry.session.Sessions;
+import io.mainstay.registry.push.InstanceSelector;
+import io.mainstay.registry.push.PushSubscriber;
+import io.mainstay.registry.push.PushSubscription;
+import io.mainstay.registry.session.RegistrySessionConnection;
+import io.mainstay.registry.session.RegistrySession;
+import io.mainstay.registry.session.RegistrySessionManager;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Hello;
 import io.mainstay.registry.v1.ServerFrame;
@@ -43,7 +43,7 @@ import java.util.Map;
 ///
 /// Frames come one at a time: the next is asked for when the last one was taken, and during the check of credentials none is. The
 /// call's end, for whatever reason, leaves the session to its grace.
-final class RegistryStream extends ServerCall.Listener<ClientFrame> implements Connection {
+final class RegistryStream extends ServerCall.Listener<ClientFrame> implements RegistrySessionConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(RegistryStream.class);
 
@@ -56,8 +56,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
     /// @param open those that were let in
     record Shared(
             GrpcHeadConfig config,
-            Registry registry,
-            Sessions sessions,
+            ServiceRegistry registry,
+            RegistrySessionManager sessions,
             PushEngine push,
             Authenticator authenticator,
             PendingHellos pending,
@@ -66,9 +66,9 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
     private final Shared shared;
     private final ServerCall<ClientFrame, byte[]> call;
     private final StreamRights rights;
-    private final Origin origin;
-    private final Map<String, Subscription> subscriptions = new HashMap<>();
-    private @Nullable Session session;
+    private final ClientOrigin origin;
+    private final Map<String, PushSubscription> subscriptions = new HashMap<>();
+    private @Nullable RegistrySession session;
     private volatile boolean mayRegister;
     private boolean sameCluster;
     private String who = "a client";
@@ -80,7 +80,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
         this.shared = shared;
         this.call = call;
         this.origin =
-                Origin.of(
+                ClientOrigin.of(
                         address(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
                         address(call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR)));
         this.rights =
@@ -98,13 +98,13 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
     }
 
     @Override
-    public Origin origin() {
+    public ClientOrigin origin() {
         return origin;
     }
 
     @Override
     public void onMessage(ClientFrame frame) {
-        Session present = session;
+        RegistrySession present = session;
         if (present == null) {
             greet(frame);
             return;
@@ -122,7 +122,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
         call.request(1);
     }
 
-    private void take(Session present, ClientFrame frame) throws RefusedException {
+    private void take(RegistrySession present, ClientFrame frame) throws RefusedException {
         switch (frame.getFrameCase()) {
             case BEAT -> {
                 if (frame.getBeat().getAnswer()) {
@@ -142,7 +142,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
             case DRAIN -> present.drain(answering(frame.getDrain().getRequestId()));
             case SUBSCRIBE -> subscribe(present, frame.getSubscribe());
             case UNSUBSCRIBE -> {
-                Subscription old = subscriptions.remove(upper(frame.getUnsubscribe().getService()));
+                PushSubscription old = subscriptions.remove(upper(frame.getUnsubscribe().getService()));
                 if (old != null) {
                     old.close();
                 }
@@ -165,15 +165,15 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
         }
     }
 
-    private void register(Session present, ClientFrame frame) throws RefusedException {
+    private void register(RegistrySession present, ClientFrame frame) throws RefusedException {
         needsRegister();
         long requestId = frame.getRegister().getRequestId();
-        Registration registration = Frames.registration(present, frame.getRegister().getInstance());
+        InstanceRegistration registration = Frames.registration(present, frame.getRegister().getInstance());
         if (!present.hasRoomFor(registration.key(), GrpcLimits.INSTANCES)) {
             send(
                     Frames.result(
                             requestId,
-                            new ChangeOutcome.Refused(
+                            new ChangeOutcome.Rejected(
                                     ChangeOutcome.Reason.LIMIT,
                                     "A process registers at most %d instances."
                                             .formatted(GrpcLimits.INSTANCES))));
@@ -194,20 +194,20 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
         return outcome -> send(Frames.result(requestId, outcome));
     }
 
-    private void subscribe(Session present, Subscribe wanted) throws RefusedException {
+    private void subscribe(RegistrySession present, Subscribe wanted) throws RefusedException {
         String service = upper(wanted.getService());
         if (service.isBlank() || service.length() > 256) {
             throw new RefusedException(
                     Status.INVALID_ARGUMENT, "A service has a name of 1 to 256 characters.");
         }
-        Selector selector =
-                Selector.of(
+        InstanceSelector selector =
+                InstanceSelector.of(
                         wanted.getSelector().getZonesList(), wanted.getSelector().getLabelsMap());
-        String objection = selector.objection();
+        String objection = selector.validate();
         if (objection != null) {
             throw new RefusedException(Status.INVALID_ARGUMENT, objection);
         }
-        Subscription held = subscriptions.get(service);
+        PushSubscription held = subscriptions.get(service);
         if (held != null) {
             if (!held.select(selector)) {
                 throw tooManySelectors(service);
@@ -221,7 +221,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
                             .formatted(GrpcLimits.SUBSCRIPTIONS));
         }
         long known = sameCluster ? wanted.getKnownRevision() : 0;
-        Subscription made =
+        PushSubscription made =
                 shared.push()
                         .subscribe(
                                 present.namespace(), service, selector, known, who, new Pushes());
@@ -235,7 +235,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
         return new RefusedException(
                 Status.RESOURCE_EXHAUSTED,
                 "The service %s has subscribers with %d different selectors, the most that a node takes."
-                        .formatted(service, PushEngine.SELECTORS));
+                        .formatted(service, PushEngine.MAX_SELECTORS));
     }
 
     private static String upper(String service) {
@@ -288,7 +288,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
         mayRegister = StreamRights.mayRegister(principal);
         sameCluster = hello.getClusterId().equals(shared.config().clusterId());
         who = greeting.shown();
-        Session resumed =
+        RegistrySession resumed =
                 // Whoever may register no more gets nothing back that would be renewed.
                 hello.hasResume() && mayRegister
                         ? shared.sessions()
@@ -300,7 +300,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
                                         this)
                                 .orElse(null)
                         : null;
-        Session opened =
+        RegistrySession opened =
                 resumed != null
                         ? resumed
                         : shared.sessions()
@@ -376,7 +376,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
     }
 
     private void stillGranted(Principal principal) {
-        Session present = session;
+        RegistrySession present = session;
         if (present == null) {
             return;
         }
@@ -398,7 +398,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
 
     @Override
     public void onReady() {
-        subscriptions.values().forEach(Subscription::ready);
+        subscriptions.values().forEach(PushSubscription::onReady);
     }
 
     /// The client has said all it will say: it goes.
@@ -424,16 +424,16 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
         }
         shared.pending().said(this);
         shared.open().left(this);
-        subscriptions.values().forEach(Subscription::close);
+        subscriptions.values().forEach(PushSubscription::close);
         subscriptions.clear();
-        Session present = session;
+        RegistrySession present = session;
         if (present != null) {
-            present.disconnected(this);
+            present.onDisconnected(this);
         }
     }
 
     @Override
-    public void replaced() {
+    public void onReplaced() {
         end(Status.ABORTED.withDescription("The client came back over another connection."));
     }
 
@@ -466,14 +466,14 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements C
     }
 
     /// This stream as a subscriber of one service.
-    private final class Pushes implements Subscriber {
+    private final class Pushes implements PushSubscriber {
         @Override
-        public boolean ready() {
+        public boolean isReady() {
             return call.isReady();
         }
 
         @Override
-        public int push(Delta delta) {
+        public int push(ServiceDelta delta) {
             byte[] frame = delta.encoded(Frames::update);
             send(frame);
             return frame.length;

@@ -11,11 +11,11 @@ import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
-import io.mainstay.registry.lease.Probe;
+import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.service.RegistryConfig;
 import io.mainstay.registry.service.RegistryGroups;
 import io.mainstay.registry.service.RegistryService;
-import io.mainstay.registry.session.Sessions;
+import io.mainstay.registry.session.RegistrySessionManager;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,7 @@ final class GrpcFixture implements AutoCloseable {
 
     final AccessService access;
     final RegistryService registry;
-    final Sessions sessions;
+    final RegistrySessionManager sessions;
     private final SegmentedJournal journal;
     private final RaftGroups groups;
     private final GrpcHead head;
@@ -43,7 +43,7 @@ final class GrpcFixture implements AutoCloseable {
                         platform,
                         new RegistryGroups(opened::get, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
                         RegistryConfig.DEFAULT,
-                        Probe.NONE);
+                        InstanceProbe.NONE);
         AccessMachine users = new AccessMachine();
         groups =
                 RaftGroups.open(
@@ -63,16 +63,16 @@ final class GrpcFixture implements AutoCloseable {
         if (!groups.awaitReady(Duration.ofSeconds(60))) {
             throw new AssertionError("the raft groups were not ready");
         }
-        registry.opened();
+        registry.onListenersOpened();
         access = AccessService.open(platform, groups.meta(), users);
-        sessions = new Sessions(registry, registry::evict, platform.clock(), MAX_SESSIONS);
+        sessions = new RegistrySessionManager(registry, registry::evict, platform.clock(), MAX_SESSIONS);
         head =
                 GrpcHead.start(
                         new GrpcHeadConfig(
                                 "127.0.0.1", 0, null, null, groups.clusterId(), "node-1"),
                         registry,
                         sessions,
-                        registry.push(),
+                        registry.pushEngine(),
                         new AccessAuthenticator(access, false),
                         platform);
     }

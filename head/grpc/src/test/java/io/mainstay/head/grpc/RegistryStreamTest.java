@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
-import io.mainstay.registry.api.InstanceStatus;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Drain;
 import io.mainstay.registry.v1.Hello;
@@ -180,7 +180,7 @@ class RegistryStreamTest {
             assertThat(drained.getRevision()).isEqualTo(service.revision());
             assertThat(service.instances())
                     .hasSize(20)
-                    .allMatch(one -> one.status() == InstanceStatus.OUT_OF_SERVICE);
+                    .allMatch(one -> one.status() == ServiceInstanceStatus.OUT_OF_SERVICE);
         }
     }
 

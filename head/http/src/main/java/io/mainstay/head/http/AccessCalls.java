@@ -1,13 +1,13 @@
 package io.mainstay.head.http;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessOutcome;
-import io.mainstay.access.api.Port;
-import io.mainstay.access.api.Ports;
+import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.messaging.api.Clients.ClientConnection;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstancesView;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -49,10 +49,10 @@ final class AccessCalls {
 
     /// Whether a port asks for credentials: beyond loopback each does, whatever was said, and this one behind a proxy, which makes everybody come from this
     /// machine.
-    static boolean isClosed(AdminServices services, Port port) {
+    static boolean isClosed(AdminServices services, AuthPort port) {
         return !services.loopback()
-                || (port == Port.HTTP && services.publicUrl() != null)
-                || services.access().ports().closed().contains(port);
+                || (port == AuthPort.HTTP && services.publicUrl() != null)
+                || services.access().portPolicy().closed().contains(port);
     }
 
     /// Who may come in where, in words, by the name of the port.
@@ -60,15 +60,15 @@ final class AccessCalls {
     /// @param heads addresses of those that listen, by name
     static Map<String, String> openTo(AdminServices services, @Nullable Object heads) {
         Map<String, String> to = new LinkedHashMap<>();
-        for (Port port : Port.values()) {
-            to.put(port.word(), isClosed(services, port) ? USERS : ALL);
+        for (AuthPort port : AuthPort.values()) {
+            to.put(port.externalName(), isClosed(services, port) ? USERS : ALL);
         }
-        boolean users = !services.loopback() || services.access().required();
+        boolean users = !services.loopback() || services.access().isAuthRequired();
         to.put(MESSAGING, users ? USERS : "guest on this machine");
         if (heads instanceof Map<?, ?> named) {
             for (String head : CLOSED_BY_USERS) {
                 if (named.containsKey(head)) {
-                    to.put(head, services.access().required() ? USERS : ALL);
+                    to.put(head, services.access().isAuthRequired() ? USERS : ALL);
                 }
             }
         }
@@ -76,12 +76,12 @@ final class AccessCalls {
     }
 
     private void show(AdminRequest request) {
-        Access access = services.access();
+        AccessControl access = services.access();
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("users", access.required());
+        fields.put("users", access.isAuthRequired());
         fields.put("openTo", openTo(services, services.overview().get().get("addresses")));
         fields.put(
-                "keptOpen", access.ports().keptOpen().stream().map(Port::word).sorted().toList());
+                "keptOpen", access.portPolicy().keptOpen().stream().map(AuthPort::externalName).sorted().toList());
         fields.put("clients", clients(request));
         request.answer(200, fields);
     }
@@ -93,20 +93,20 @@ final class AccessCalls {
             if (!request.principal().reaches(namespace)) {
                 continue;
             }
-            for (ServiceView service : services.registry().view(namespace).services().values()) {
+            for (ServiceInstancesView service : services.registry().view(namespace).services().values()) {
                 String name =
                         namespace.equals(InstanceKey.DEFAULT_NAMESPACE)
                                 ? service.service()
                                 : namespace + "/" + service.service();
-                for (Instance instance : service.instances()) {
-                    Port port = port(instance);
+                for (RegisteredInstance instance : service.instances()) {
+                    AuthPort port = port(instance);
                     if (!isClosed(services, port)) {
-                        count(counts, port.word(), name);
+                        count(counts, port.externalName(), name);
                     }
                 }
             }
         }
-        if (services.messaging() != null && !services.access().required()) {
+        if (services.messaging() != null && !services.access().isAuthRequired()) {
             for (ClientConnection connection : services.messaging().clients().connections()) {
                 count(counts, MESSAGING, connection.info().user());
             }
@@ -128,8 +128,8 @@ final class AccessCalls {
     }
 
     /// Somebody else beats for the instances of a streaming client.
-    private static Port port(Instance instance) {
-        return instance.holder().equals(instance.key().instanceId()) ? Port.EUREKA : Port.GRPC;
+    private static AuthPort port(RegisteredInstance instance) {
+        return instance.holder().equals(instance.key().instanceId()) ? AuthPort.EUREKA : AuthPort.GRPC;
     }
 
     private void change(AdminRequest request) {
@@ -144,7 +144,7 @@ final class AccessCalls {
                                 "body", "say either what to close or what to open", "close, open");
                     }
                     if (close != null) {
-                        List<Port> ports = ports(close);
+                        List<AuthPort> ports = ports(close);
                         services.access().closePorts(ports, done(request, "closed", ports));
                     } else if (open != null) {
                         open(request, ports(open));
@@ -152,8 +152,8 @@ final class AccessCalls {
                 });
     }
 
-    private void open(AdminRequest request, List<Port> ports) {
-        boolean proxied = services.publicUrl() != null && ports.contains(Port.HTTP);
+    private void open(AdminRequest request, List<AuthPort> ports) {
+        boolean proxied = services.publicUrl() != null && ports.contains(AuthPort.HTTP);
         if (services.loopback() && !proxied) {
             services.access().openPorts(ports, done(request, "open", ports));
         } else {
@@ -165,8 +165,8 @@ final class AccessCalls {
         }
     }
 
-    private Consumer<AccessOutcome> done(AdminRequest request, String state, List<Port> ports) {
-        List<String> words = ports.stream().map(Port::word).toList();
+    private Consumer<AccessOutcome> done(AdminRequest request, String state, List<AuthPort> ports) {
+        List<String> words = ports.stream().map(AuthPort::externalName).toList();
         return UserAnswers.done(
                 request,
                 "ports " + String.join(", ", words) + " = " + state,
@@ -174,10 +174,10 @@ final class AccessCalls {
                 Map.of(state, words));
     }
 
-    private static List<Port> ports(List<String> words) throws BadRequestException {
-        List<Port> ports = new ArrayList<>();
+    private static List<AuthPort> ports(List<String> words) throws BadRequestException {
+        List<AuthPort> ports = new ArrayList<>();
         for (String word : words) {
-            Port port = Port.of(word);
+            AuthPort port = AuthPort.of(word);
             if (port == null) {
                 throw new BadRequestException("port", "there is no port '" + word + "'", names());
             }
@@ -190,16 +190,16 @@ final class AccessCalls {
     }
 
     private static String names() {
-        return Arrays.stream(Port.values()).map(Port::word).collect(Collectors.joining(", "));
+        return Arrays.stream(AuthPort.values()).map(AuthPort::externalName).collect(Collectors.joining(", "));
     }
 
     /// What a new user of that kind closes, for the answer that tells of it.
     static List<String> closedByNewUser(AdminServices services) {
-        Ports now = services.access().ports();
+        PortAuthPolicy now = services.access().portPolicy();
         return services.loopback()
-                ? now.closedAll().closed().stream()
+                ? now.closeAll().closed().stream()
                         .filter(port -> !now.closed().contains(port))
-                        .map(Port::word)
+                        .map(AuthPort::externalName)
                         .toList()
                 : List.of();
     }

@@ -1,7 +1,7 @@
 package io.mainstay.head.http;
 
 import io.mainstay.access.api.AccessLimits;
-import io.mainstay.access.api.Port;
+import io.mainstay.access.api.AuthPort;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.base.Principal;
@@ -55,7 +55,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
                 new AuthGate(
                         new PortAuthenticator(
                                 authenticator,
-                                () -> AccessCalls.isClosed(services, Port.HTTP),
+                                () -> AccessCalls.isClosed(services, AuthPort.HTTP),
                                 true),
                         AdminCalls::challenge);
         this.hosts = HostCheck.of(web.host(), services.loopback());
@@ -120,7 +120,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     /// Whether somebody who was let in a while ago would be let in again.
     private static boolean isStill(Principal principal, String namespace, AdminServices services) {
         return principal.name().isEmpty()
-                ? !AccessCalls.isClosed(services, Port.HTTP)
+                ? !AccessCalls.isClosed(services, AuthPort.HTTP)
                 : services.access()
                         .user(principal.name())
                         .map(user -> new Principal(user.name(), user.role(), user.namespaces()))
@@ -229,8 +229,8 @@ final class AdminCalls implements Handler<HttpServerRequest> {
 
     /// However open this port is: what another port tells users only is not told here either.
     private boolean needsUser(Route route) {
-        return route.isOfUsers() && services.access().required()
-                || route.isOfCoordination() && AccessCalls.isClosed(services, Port.ZOOKEEPER);
+        return route.isOfUsers() && services.access().isAuthRequired()
+                || route.isOfCoordination() && AccessCalls.isClosed(services, AuthPort.ZOOKEEPER);
     }
 
     private static void run(Route route, AdminRequest request) {

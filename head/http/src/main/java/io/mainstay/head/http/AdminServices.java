@@ -1,6 +1,6 @@
 package io.mainstay.head.http;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.coordination.api.Trees;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.head.base.ClusterStatus;
@@ -12,7 +12,7 @@ import io.mainstay.log.api.Groups;
 import io.mainstay.log.api.Logs;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.transactions.api.Transactions;
 
@@ -43,9 +43,9 @@ import java.util.function.Supplier;
 /// @param trees znodes and locks; `null`: this node serves none
 /// @param serverCommands those of ZooKeeper's admin server; `null`: nobody speaks its protocol here
 public record AdminServices(
-        Registry registry,
+        ServiceRegistry registry,
         PushEngine push,
-        Access access,
+        AccessControl access,
         Supplier<Map<String, Object>> overview,
         BooleanSupplier ready,
         Supplier<String> metrics,
@@ -82,9 +82,9 @@ public record AdminServices(
 
     /// Without messaging and transactions: their calls answer 503.
     public AdminServices(
-            Registry registry,
+            ServiceRegistry registry,
             PushEngine push,
-            Access access,
+            AccessControl access,
             Supplier<Map<String, Object>> overview,
             BooleanSupplier ready,
             Supplier<String> metrics,

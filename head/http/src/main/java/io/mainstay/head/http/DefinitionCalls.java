@@ -63,7 +63,7 @@ final class DefinitionCalls {
                 BODY_BYTES,
                 bytes -> {
                     Context loop = Vertx.currentContext();
-                    boolean open = !services.access().required();
+                    boolean open = !services.access().isAuthRequired();
                     present.load(
                                     bytes,
                                     request.principal().shown(),
@@ -96,7 +96,7 @@ final class DefinitionCalls {
             fields.put("items", loaded.items());
             fields.put("leftOut", loaded.leftOut());
             fields.put("refused", loaded.refused());
-            if (wasOpen && services.access().required()) {
+            if (wasOpen && services.access().isAuthRequired()) {
                 fields.put("closed", NodeCalls.closedByUsers(services));
             }
             request.answer(200, fields);

@@ -1,7 +1,7 @@
 package io.mainstay.head.http;
 
 import io.mainstay.head.base.Principal;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Change;
 import io.vertx.core.Context;
@@ -23,12 +23,12 @@ final class EventStreams {
 
     static final int MAX_STREAMS = 256;
 
-    private final Registry registry;
+    private final ServiceRegistry registry;
     private final BiPredicate<Principal, String> allowed;
     private final AtomicInteger open = new AtomicInteger();
 
     /// @param allowed whether somebody may see a namespace; asked again before each change is told
-    EventStreams(Registry registry, BiPredicate<Principal, String> allowed) {
+    EventStreams(ServiceRegistry registry, BiPredicate<Principal, String> allowed) {
         this.registry = registry;
         this.allowed = allowed;
     }

@@ -16,7 +16,7 @@ import io.mainstay.gateway.route.Router;
 import io.mainstay.head.web.Bodies;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 
@@ -37,11 +37,11 @@ final class GatewayCalls {
     private static final int ROUTE_BYTES = 64 << 10;
 
     private final @Nullable Gateway gateway;
-    private final Registry registry;
+    private final ServiceRegistry registry;
     private final Clock clock;
 
     /// @param gateway `null`: this node has none
-    GatewayCalls(@Nullable Gateway gateway, Registry registry, Clock clock) {
+    GatewayCalls(@Nullable Gateway gateway, ServiceRegistry registry, Clock clock) {
         this.registry = registry;
         this.gateway = gateway;
         this.clock = clock;

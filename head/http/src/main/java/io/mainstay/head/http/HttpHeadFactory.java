@@ -1,6 +1,6 @@
 package io.mainstay.head.http;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
@@ -23,7 +23,7 @@ import io.mainstay.log.api.Groups;
 import io.mainstay.log.api.Logs;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
-import io.mainstay.registry.api.Registry;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.transactions.api.Transactions;
 import io.vertx.core.Vertx;
@@ -76,16 +76,16 @@ public final class HttpHeadFactory implements HeadFactory {
         var services = context.services();
         NodeStatus node = services.get(NodeStatus.class);
         PublicUrl publicUrl = publicUrl(context.settings());
-        if (publicUrl != null && !services.get(Access.class).required()) {
+        if (publicUrl != null && !services.get(AccessControl.class).isAuthRequired()) {
             throw new IOException(
                     PUBLIC_URL
                             + " is set, so that others reach the console, and there are no users yet: type 'mainstay user init' once, with the --data, --config and -X of this start, which makes the user admin and prints its password; then start again.");
         }
         AdminServices admin =
                 new AdminServices(
-                        services.get(Registry.class),
+                        services.get(ServiceRegistry.class),
                         services.get(PushEngine.class),
-                        services.get(Access.class),
+                        services.get(AccessControl.class),
                         node::overview,
                         node::ready,
                         node::metrics,

@@ -1,11 +1,11 @@
 package io.mainstay.head.http;
 
 import io.mainstay.head.web.JsonAnswers;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.LeaseView;
 import io.mainstay.registry.api.ProtectionView;
 import io.mainstay.registry.api.RegistryView;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstancesView;
 import io.vertx.core.http.HttpServerRequest;
 
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ final class Json {
         return fields;
     }
 
-    static Map<String, Object> service(ServiceView service) {
+    static Map<String, Object> service(ServiceInstancesView service) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("namespace", service.namespace());
         fields.put("service", service.service());
@@ -55,7 +55,7 @@ final class Json {
         return fields;
     }
 
-    static Map<String, Object> instance(Instance instance, @Nullable LeaseView lease) {
+    static Map<String, Object> instance(RegisteredInstance instance, @Nullable LeaseView lease) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("namespace", instance.key().namespace());
         fields.put("service", instance.key().service());
@@ -70,7 +70,7 @@ final class Json {
                 "securePort", instance.securePort().enabled() ? instance.securePort().number() : 0);
         fields.put("zone", instance.zone());
         fields.put("weight", instance.weight());
-        fields.put("ownWeight", instance.ownWeight());
+        fields.put("ownWeight", instance.ownerWeight());
         fields.put("metadata", instance.metadata());
         fields.put("leaseIntervalMs", instance.lease().intervalMs());
         fields.put("leaseDurationMs", instance.lease().durationMs());
@@ -78,10 +78,10 @@ final class Json {
         fields.put("changedMs", instance.changedMs());
         fields.put("revision", instance.revision());
         if (lease != null) {
-            fields.put("lastBeatAgeMs", lease.lastBeatAgeMs());
-            fields.put("leaseLeftMs", lease.leaseLeftMs());
-            fields.put("held", lease.held());
-            fields.put("beats", lease.beats());
+            fields.put("lastBeatAgeMs", lease.lastHeartbeatAgeMs());
+            fields.put("leaseLeftMs", lease.remainingMs());
+            fields.put("held", lease.suspendReason());
+            fields.put("beats", lease.heartbeats());
         }
         return fields;
     }

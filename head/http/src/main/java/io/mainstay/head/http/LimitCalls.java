@@ -1,6 +1,6 @@
 package io.mainstay.head.http;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.UserLimit;
@@ -25,9 +25,9 @@ final class LimitCalls {
     private static final String OF_USERS = "/api/v1/messaging/user-limits";
     private static final String OF_USER = OF_USERS + "/{user}/{limit}";
 
-    private final Access access;
+    private final AccessControl access;
 
-    LimitCalls(Access access) {
+    LimitCalls(AccessControl access) {
         this.access = access;
     }
 

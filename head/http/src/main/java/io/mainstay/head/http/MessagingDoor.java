@@ -1,6 +1,6 @@
 package io.mainstay.head.http;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueSession;
@@ -183,8 +183,8 @@ record MessagingDoor(@Nullable Messaging messaging) {
     }
 
     /// Whether there is such a user, or the guest of a node without users; answers if not.
-    static boolean knowsUser(AdminRequest request, Access access, String user) {
-        boolean guest = !access.required() && user.equals(AccessLimits.GUEST);
+    static boolean knowsUser(AdminRequest request, AccessControl access, String user) {
+        boolean guest = !access.isAuthRequired() && user.equals(AccessLimits.GUEST);
         if (guest || access.user(user).isPresent()) {
             return true;
         }

@@ -85,7 +85,7 @@ final class NodeCalls {
     }
 
     private boolean seesMessaging(AdminRequest request) {
-        return !request.principal().name().isEmpty() || !services.access().required();
+        return !request.principal().name().isEmpty() || !services.access().isAuthRequired();
     }
 
     /// Long steps reach back a day, short ones an hour.

@@ -1,10 +1,10 @@
 package io.mainstay.head.http;
 
-import io.mainstay.registry.api.Instance.Endpoint;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
-import io.mainstay.registry.api.Registration;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.InstanceRegistration;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ final class RegistrationBody {
     private RegistrationBody() {}
 
     /// @param key its service is taken in upper case, as Eureka's clients write it: a service is not to be two
-    static Registration registration(InstanceKey key, JsonBody body) throws BadRequestException {
+    static InstanceRegistration registration(InstanceKey key, JsonBody body) throws BadRequestException {
         String service = key.service().toUpperCase(Locale.ROOT);
         String host = body.neededText("host");
         int durationMs = body.number("leaseDurationMs", SHORTEST_MS, LONGEST_MS, LONGEST_MS);
@@ -40,8 +40,8 @@ final class RegistrationBody {
                         SHORTEST_MS,
                         Math.min(durationMs, LONGEST_INTERVAL_MS),
                         Math.min(durationMs, LONGEST_INTERVAL_MS));
-        Registration registration =
-                new Registration(
+        InstanceRegistration registration =
+                new InstanceRegistration(
                         new InstanceKey(key.namespace(), service, key.instanceId()),
                         key.instanceId(),
                         host,
@@ -56,9 +56,9 @@ final class RegistrationBody {
                         body.texts("labels"),
                         body.texts("metadata"),
                         body.texts("attributes"),
-                        status(body.text("status", InstanceStatus.UP.name())),
+                        status(body.text("status", ServiceInstanceStatus.UP.name())),
                         null,
-                        new Lease(intervalMs, durationMs),
+                        new LeaseTerms(intervalMs, durationMs),
                         0);
         body.noOthers();
         if (!registration.port().enabled() && !registration.securePort().enabled()) {
@@ -81,13 +81,13 @@ final class RegistrationBody {
                 "weight", "the weight is '" + word + "'", "0 to " + MOST_WEIGHT);
     }
 
-    static InstanceStatus status(@Nullable String word) throws BadRequestException {
-        for (InstanceStatus status : InstanceStatus.values()) {
+    static ServiceInstanceStatus status(@Nullable String word) throws BadRequestException {
+        for (ServiceInstanceStatus status : ServiceInstanceStatus.values()) {
             if (status.name().equals(word)) {
                 return status;
             }
         }
         throw new BadRequestException(
-                "status", "the status is '" + word + "'", Arrays.toString(InstanceStatus.values()));
+                "status", "the status is '" + word + "'", Arrays.toString(ServiceInstanceStatus.values()));
     }
 }

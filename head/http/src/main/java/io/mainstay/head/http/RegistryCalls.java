@@ -3,15 +3,15 @@ package io.mainstay.head.http;
 import io.mainstay.head.base.Principal;
 import io.mainstay.head.web.Addresses;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseView;
-import io.mainstay.registry.api.Origin;
+import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.ProtectionView;
-import io.mainstay.registry.api.Registration;
-import io.mainstay.registry.api.Registry;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.ServiceInstancesView;
 import io.vertx.core.http.HttpMethod;
 
 import java.util.ArrayList;
@@ -29,10 +29,10 @@ final class RegistryCalls {
     private static final String ROOT = "/api/v1/registry";
     private static final String INSTANCE = ROOT + "/instances/{service}/{id}";
 
-    private final Registry registry;
+    private final ServiceRegistry registry;
     private final EventStreams events;
 
-    RegistryCalls(Registry registry, EventStreams events) {
+    RegistryCalls(ServiceRegistry registry, EventStreams events) {
         this.registry = registry;
         this.events = events;
     }
@@ -111,7 +111,7 @@ final class RegistryCalls {
 
     private void service(AdminRequest request) throws BadRequestException {
         String name = shown(request.name(0));
-        ServiceView service = registry.view(request.namespace()).service(name);
+        ServiceInstancesView service = registry.view(request.namespace()).service(name);
         if (service == null) {
             request.error(404, "no-service", "there is no service " + name, "");
             return;
@@ -122,7 +122,7 @@ final class RegistryCalls {
                 request.onLoop(
                         leases -> {
                             List<Object> items = new ArrayList<>();
-                            for (Instance instance : service.instances()) {
+                            for (RegisteredInstance instance : service.instances()) {
                                 String id = instance.key().instanceId();
                                 items.add(Json.instance(instance, leases.get(id)));
                             }
@@ -136,7 +136,7 @@ final class RegistryCalls {
 
     private void show(AdminRequest request) throws BadRequestException {
         InstanceKey key = key(request);
-        Optional<Instance> instance = registry.instance(key);
+        Optional<RegisteredInstance> instance = registry.instance(key);
         if (instance.isPresent()) {
             registry.leases(
                     key.namespace(),
@@ -158,7 +158,7 @@ final class RegistryCalls {
         request.body(
                 RegistrationBody.MAX_BYTES,
                 body -> {
-                    Registration registration = RegistrationBody.registration(key, body);
+                    InstanceRegistration registration = RegistrationBody.registration(key, body);
                     registry.register(
                             registration,
                             origin(request),
@@ -166,8 +166,8 @@ final class RegistryCalls {
                 });
     }
 
-    private static Origin origin(AdminRequest request) {
-        return Origin.of(
+    private static ClientOrigin origin(AdminRequest request) {
+        return ClientOrigin.of(
                 Addresses.ip(request.http().remoteAddress()),
                 Addresses.ip(request.http().localAddress()));
     }
@@ -179,7 +179,7 @@ final class RegistryCalls {
 
     private void override(AdminRequest request) throws BadRequestException {
         InstanceKey key = key(request);
-        InstanceStatus status = RegistrationBody.status(request.query("value", ""));
+        ServiceInstanceStatus status = RegistrationBody.status(request.query("value", ""));
         registry.override(key, status, done(request, "status of " + key + " = " + status));
     }
 
@@ -197,12 +197,12 @@ final class RegistryCalls {
     private void weigh(AdminRequest request) throws BadRequestException {
         InstanceKey key = key(request);
         int weight = RegistrationBody.weight(request.query("value", ""));
-        registry.weigh(key, weight, done(request, "weight of " + key + " = " + weight));
+        registry.overrideWeight(key, weight, done(request, "weight of " + key + " = " + weight));
     }
 
     private void clearWeight(AdminRequest request) throws BadRequestException {
         InstanceKey key = key(request);
-        registry.weigh(key, Registry.OWN_WEIGHT, done(request, "weight of " + key + " given back"));
+        registry.overrideWeight(key, ServiceRegistry.OWNER_WEIGHT, done(request, "weight of " + key + " given back"));
     }
 
     /// Of one service, or of all in the namespace.
@@ -235,16 +235,16 @@ final class RegistryCalls {
 
     /// The registry knows no longer what the instance said before an operator spoke. One that beats is asked: its next beat is
     /// refused, as Eureka does it, and it registers anew. Nobody else is there to be asked.
-    private void afterOverride(InstanceKey key, Consumer<InstanceStatus> then) {
+    private void afterOverride(InstanceKey key, Consumer<ServiceInstanceStatus> then) {
         registry.leases(
                 key.namespace(),
                 key.service(),
                 leases -> {
                     LeaseView lease = leases.get(key.instanceId());
                     then.accept(
-                            lease != null && lease.beats() > 0
-                                    ? InstanceStatus.UNKNOWN
-                                    : InstanceStatus.UP);
+                            lease != null && lease.heartbeats() > 0
+                                    ? ServiceInstanceStatus.UNKNOWN
+                                    : ServiceInstanceStatus.UP);
                 });
     }
 
@@ -283,7 +283,7 @@ final class RegistryCalls {
                     request.answer(200, Map.of("revision", done.revision()));
             case ChangeOutcome.NotFound notFound ->
                     request.error(404, "no-instance", "there is no such instance", "");
-            case ChangeOutcome.Refused refused ->
+            case ChangeOutcome.Rejected refused ->
                     request.error(
                             switch (refused.reason()) {
                                 case INVALID -> 400;
@@ -292,10 +292,10 @@ final class RegistryCalls {
                                 case UNAVAILABLE -> 503;
                             },
                             refused.reason().name(),
-                            refused.why(),
+                            refused.message(),
                             "");
             case ChangeOutcome.Unknown unknown ->
-                    request.error(503, "UNKNOWN", unknown.why(), "the same call again");
+                    request.error(503, "UNKNOWN", unknown.message(), "the same call again");
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.mainstay.head.http;
 
-import io.mainstay.access.api.Access;
-import io.mainstay.access.api.User;
-import io.mainstay.access.api.Verification;
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.UserInfo;
+import io.mainstay.access.api.VerificationResult;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -17,9 +17,9 @@ final class SecretCalls {
     private static final String USER = "/api/v1/users/{user}";
     private static final String TOKEN = USER + "/tokens/{label}";
 
-    private final Access access;
+    private final AccessControl access;
 
-    SecretCalls(Access access) {
+    SecretCalls(AccessControl access) {
         this.access = access;
     }
 
@@ -60,15 +60,15 @@ final class SecretCalls {
     }
 
     private void ifRight(
-            AdminRequest request, String name, @Nullable String password, Verification found) {
+            AdminRequest request, String name, @Nullable String password, VerificationResult found) {
         switch (found) {
-            case Verification.Granted granted -> setPassword(request, name, password);
-            case Verification.Denied denied -> {
+            case VerificationResult.Granted granted -> setPassword(request, name, password);
+            case VerificationResult.Denied denied -> {
                 Audit.note(request.principal(), "new password of " + name, "refused");
                 request.error(403, "credentials", "the present password is another one", "");
             }
-            case Verification.Unsure unsure -> busy(request);
-            case Verification.Unavailable unavailable -> busy(request);
+            case VerificationResult.NotCached unsure -> busy(request);
+            case VerificationResult.Unavailable unavailable -> busy(request);
         }
     }
 
@@ -87,7 +87,7 @@ final class SecretCalls {
     private void putToken(AdminRequest request) {
         String name = request.name(0);
         String label = request.name(1);
-        User user = access.user(name).orElse(null);
+        UserInfo user = access.user(name).orElse(null);
         if (user != null && request.onlyNew() && user.tokens().contains(label)) {
             UserAnswers.exists(request, name + " has a token " + label + " already");
             return;

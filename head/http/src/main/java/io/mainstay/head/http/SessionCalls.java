@@ -1,9 +1,9 @@
 package io.mainstay.head.http;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
-import io.mainstay.access.api.User;
-import io.mainstay.access.api.Verification;
+import io.mainstay.access.api.UserInfo;
+import io.mainstay.access.api.VerificationResult;
 import io.mainstay.head.base.GuestRule;
 import io.mainstay.head.base.Principal;
 import io.mainstay.head.web.Remote;
@@ -19,12 +19,12 @@ final class SessionCalls {
     private static final int BODY_BYTES = 4 << 10;
     private static final String PATH = "/api/v1/session";
 
-    private final Access access;
+    private final AccessControl access;
     private final Sessions sessions;
     private final boolean proxied;
 
     /// @param proxied whether a proxy is in front, so that everybody seems to come from its machine
-    SessionCalls(Access access, Sessions sessions, boolean proxied) {
+    SessionCalls(AccessControl access, Sessions sessions, boolean proxied) {
         this.proxied = proxied;
         this.access = access;
         this.sessions = sessions;
@@ -48,7 +48,7 @@ final class SessionCalls {
         fields.put("user", principal.name());
         fields.put("role", principal.role().name());
         fields.put("namespaces", principal.namespaces());
-        fields.put("users", access.required());
+        fields.put("users", access.isAuthRequired());
         fields.put("session", signedIn);
         return fields;
     }
@@ -60,8 +60,8 @@ final class SessionCalls {
                     String user = body.neededText("user");
                     String password = body.neededText("password");
                     body.noOthers();
-                    Verification known = access.knownPassword(user, password);
-                    if (known instanceof Verification.Unsure) {
+                    VerificationResult known = access.checkCachedPassword(user, password);
+                    if (known instanceof VerificationResult.NotCached) {
                         access.checkPassword(
                                 user,
                                 password,
@@ -72,18 +72,18 @@ final class SessionCalls {
                 });
     }
 
-    private void decide(AdminRequest request, String name, Verification found) {
+    private void decide(AdminRequest request, String name, VerificationResult found) {
         switch (found) {
-            case Verification.Granted(var who) -> enter(request, who.user());
-            case Verification.Denied denied -> {
+            case VerificationResult.Granted(var who) -> enter(request, who.user());
+            case VerificationResult.Denied denied -> {
                 Audit.note(
                         Principal.ANONYMOUS,
                         "sign-in as " + name + " from " + request.http().remoteAddress(),
                         "refused");
                 request.error(401, "credentials", "user or password is wrong", "");
             }
-            case Verification.Unsure unsure -> busy(request);
-            case Verification.Unavailable unavailable -> busy(request);
+            case VerificationResult.NotCached unsure -> busy(request);
+            case VerificationResult.Unavailable unavailable -> busy(request);
         }
     }
 
@@ -92,7 +92,7 @@ final class SessionCalls {
     }
 
     private void enter(AdminRequest request, String name) {
-        User user = access.user(name).orElse(null);
+        UserInfo user = access.user(name).orElse(null);
         boolean guest = name.equals(AccessLimits.GUEST);
         if (user == null
                 || (guest && proxied)

@@ -1,7 +1,7 @@
 package io.mainstay.head.http;
 
-import io.mainstay.access.api.Access;
-import io.mainstay.access.api.User;
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.UserInfo;
 import io.mainstay.head.base.Principal;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.platform.Clock;
@@ -23,17 +23,17 @@ final class Sessions {
     static final int MAX_SESSIONS = 1_000;
     private static final long LIFETIME_S = 12 * 3_600;
 
-    private final Access access;
+    private final AccessControl access;
     private final Clock clock;
     private final boolean tls;
     private final @Nullable PublicUrl publicUrl;
     private final Map<String, Session> sessions = new LinkedHashMap<>();
 
-    private record Session(User user, long openedNanos) {}
+    private record Session(UserInfo user, long openedNanos) {}
 
     /// @param tls whether this port speaks it
     /// @param publicUrl of a proxy in front, which may speak it instead
-    Sessions(Access access, Clock clock, boolean tls, @Nullable PublicUrl publicUrl) {
+    Sessions(AccessControl access, Clock clock, boolean tls, @Nullable PublicUrl publicUrl) {
         this.publicUrl = publicUrl;
         this.access = access;
         this.clock = clock;
@@ -47,7 +47,7 @@ final class Sessions {
         if (cookie == null || session == null) {
             return null;
         }
-        User now = access.user(session.user().name()).orElse(null);
+        UserInfo now = access.user(session.user().name()).orElse(null);
         if (now == null || !isSame(now, session.user()) || isOver(session)) {
             sessions.remove(cookie.getValue());
             return null;
@@ -55,7 +55,7 @@ final class Sessions {
         return new Principal(now.name(), now.role(), now.namespaces());
     }
 
-    private static boolean isSame(User a, User b) {
+    private static boolean isSame(UserInfo a, UserInfo b) {
         return a.createdMs() == b.createdMs() && a.changedMs() == b.changedMs();
     }
 
@@ -64,7 +64,7 @@ final class Sessions {
     }
 
     /// Sets the cookie of a new session; with too many the oldest ends.
-    void open(HttpServerRequest request, User user) {
+    void open(HttpServerRequest request, UserInfo user) {
         close(request);
         if (sessions.size() >= MAX_SESSIONS) {
             Iterator<String> oldest = sessions.keySet().iterator();

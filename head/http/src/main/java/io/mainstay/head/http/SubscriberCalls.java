@@ -1,7 +1,7 @@
 package io.mainstay.head.http;
 
 import io.mainstay.registry.push.PushEngine;
-import io.mainstay.registry.push.Subscription;
+import io.mainstay.registry.push.PushSubscription;
 import io.vertx.core.http.HttpMethod;
 
 import java.util.LinkedHashMap;
@@ -32,7 +32,7 @@ final class SubscriberCalls {
 
     private void list(AdminRequest request) throws BadRequestException {
         String service = request.query("service", "").toUpperCase(Locale.ROOT);
-        PushEngine.Listed listed =
+        PushEngine.SubscriptionListing listed =
                 push.subscriptions(
                         request.namespace(),
                         service,
@@ -40,20 +40,20 @@ final class SubscriberCalls {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("subscriptions", listed.subscriptions());
         fields.put("behind", listed.behind());
-        fields.put("items", listed.first().stream().map(SubscriberCalls::item).toList());
+        fields.put("items", listed.slowest().stream().map(SubscriberCalls::item).toList());
         request.answer(200, fields);
     }
 
-    private static Map<String, Object> item(Subscription subscription) {
+    private static Map<String, Object> item(PushSubscription subscription) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("who", subscription.who());
+        fields.put("who", subscription.clientName());
         fields.put("namespace", subscription.namespace());
         fields.put("service", subscription.service());
         fields.put("zones", subscription.selector().zones());
         fields.put("labels", subscription.selector().labels());
         fields.put("revision", subscription.revision());
-        fields.put("presentRevision", subscription.presentRevision());
-        fields.put("behindMs", subscription.behindNanos() / 1_000_000);
+        fields.put("presentRevision", subscription.latestRevision());
+        fields.put("behindMs", subscription.lagNanos() / 1_000_000);
         return fields;
     }
 }

@@ -1,6 +1,6 @@
 package io.mainstay.head.http;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
@@ -53,7 +53,7 @@ final class TopologyCalls {
 
     private TopologyCalls() {}
 
-    static List<Route> routes(MessagingDoor door, Access access) {
+    static List<Route> routes(MessagingDoor door, AccessControl access) {
         String vhost = BASE + "vhosts/{vhost}";
         String exchange = BASE + "exchanges/{exchange}";
         String policy = BASE + "policies/{policy}";

@@ -36,7 +36,7 @@ final class UserAnswers {
             }
             case AccessOutcome.NotFound notFound ->
                     request.error(404, "no-user", "there is no such user or token", "");
-            case AccessOutcome.Refused refused ->
+            case AccessOutcome.Rejected refused ->
                     request.error(
                             switch (refused.reason()) {
                                 case INVALID -> 400;
@@ -45,10 +45,10 @@ final class UserAnswers {
                                 case UNAVAILABLE -> 503;
                             },
                             refused.reason().name(),
-                            refused.why(),
+                            refused.message(),
                             "");
             case AccessOutcome.Unknown unknown ->
-                    request.error(503, "UNKNOWN", unknown.why(), "the same call again");
+                    request.error(503, "UNKNOWN", unknown.message(), "the same call again");
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.mainstay.head.http;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
-import io.mainstay.access.api.User;
+import io.mainstay.access.api.UserInfo;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.service.GoneUser;
 import io.vertx.core.http.HttpMethod;
@@ -25,7 +25,7 @@ final class UserCalls {
     private static final String USERS = "/api/v1/users";
     private static final String USER = USERS + "/{user}";
 
-    private final Access access;
+    private final AccessControl access;
     private final boolean keepsOne;
     private final @Nullable Messaging messaging;
     private final Supplier<List<String>> closes;
@@ -34,7 +34,7 @@ final class UserCalls {
     /// @param messaging where users have permissions and limits, too; `null`: there is none
     /// @param closes the open ports that a new user closes who is not a CLIENT
     UserCalls(
-            Access access,
+            AccessControl access,
             boolean keepsOne,
             @Nullable Messaging messaging,
             Supplier<List<String>> closes) {
@@ -58,7 +58,7 @@ final class UserCalls {
     }
 
     private void show(AdminRequest request) {
-        Optional<User> user = access.user(request.name(0));
+        Optional<UserInfo> user = access.user(request.name(0));
         if (user.isPresent()) {
             request.answer(200, fields(user.get()));
         } else {
@@ -66,7 +66,7 @@ final class UserCalls {
         }
     }
 
-    private static Map<String, Object> fields(User user) {
+    private static Map<String, Object> fields(UserInfo user) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("name", user.name());
         fields.put("role", user.role().name());
@@ -85,7 +85,7 @@ final class UserCalls {
                     String password = body.text("password");
                     List<String> namespaces = body.textList("namespaces");
                     body.noOthers();
-                    User old = access.user(request.name(0)).orElse(null);
+                    UserInfo old = access.user(request.name(0)).orElse(null);
                     if (old == null) {
                         add(request, role, password, namespaces);
                     } else {
@@ -100,7 +100,7 @@ final class UserCalls {
             @Nullable String given,
             @Nullable List<String> bound)
             throws BadRequestException {
-        Role role = wanted == null && !access.required() ? Role.ADMIN : wanted;
+        Role role = wanted == null && !access.isAuthRequired() ? Role.ADMIN : wanted;
         if (role == null) {
             throw new BadRequestException("role", "role is missing", roles());
         }
@@ -111,7 +111,7 @@ final class UserCalls {
         List<String> namespaces = bound == null ? List.of() : bound;
         made.put("role", role.name());
         made.put("namespaces", namespaces);
-        made.put("first", !access.required());
+        made.put("first", !access.isAuthRequired());
         made.put("closed", role == Role.CLIENT ? List.of() : closes.get());
         if (given == null) {
             made.put("password", password);
@@ -132,7 +132,7 @@ final class UserCalls {
 
     private void change(
             AdminRequest request,
-            User old,
+            UserInfo old,
             @Nullable Role role,
             @Nullable String password,
             @Nullable List<String> namespaces)

@@ -17,7 +17,7 @@ import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
-import io.mainstay.registry.lease.Probe;
+import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.service.RegistryConfig;
 import io.mainstay.registry.service.RegistryGroups;
 import io.mainstay.registry.service.RegistryService;
@@ -111,7 +111,7 @@ final class AdminFixture implements AutoCloseable {
                         platform,
                         new RegistryGroups(opened::get, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
                         RegistryConfig.DEFAULT,
-                        Probe.NONE);
+                        InstanceProbe.NONE);
         AccessMachine users = new AccessMachine();
         SlotMap slots = new SlotMap(1);
         TopologyMachine topologyMachine = new TopologyMachine(() -> slots);
@@ -147,7 +147,7 @@ final class AdminFixture implements AutoCloseable {
                         WebServerConfig.plain("http", "127.0.0.1", 0),
                         new AdminServices(
                                 registry,
-                                registry.push(),
+                                registry.pushEngine(),
                                 access,
                                 () -> Map.of("node", "n"),
                                 () -> true,
@@ -177,7 +177,7 @@ final class AdminFixture implements AutoCloseable {
                         ConsoleFiles.at("some-page"),
                         new AccessAuthenticator(access, !loopback),
                         vertx);
-        registry.opened();
+        registry.onListenersOpened();
     }
 
     int port() {

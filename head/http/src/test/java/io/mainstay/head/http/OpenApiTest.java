@@ -65,7 +65,7 @@ class OpenApiTest {
                 new AdminCalls(
                         new AdminServices(
                                 api.registry,
-                                api.registry.push(),
+                                api.registry.pushEngine(),
                                 api.access,
                                 Map::of,
                                 () -> true,

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.mainstay.head.http.AdminFixture.Answer;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RenewOutcome;
-import io.mainstay.registry.push.Delta;
-import io.mainstay.registry.push.Selector;
-import io.mainstay.registry.push.Subscriber;
+import io.mainstay.registry.push.ServiceDelta;
+import io.mainstay.registry.push.InstanceSelector;
+import io.mainstay.registry.push.PushSubscriber;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -237,9 +237,9 @@ class RegistryCallsTest {
 
     @Test
     void subscribersAreListedWithTheirSelectorsAndHowFarBehindTheyAre() throws Exception {
-        subscribe("ORDERS", Selector.of(List.of("a"), Map.of("version", "2")), "slow", false);
-        subscribe("ORDERS", Selector.ALL, "quick", true);
-        subscribe("PAYMENT", Selector.ALL, "other", true);
+        subscribe("ORDERS", InstanceSelector.of(List.of("a"), Map.of("version", "2")), "slow", false);
+        subscribe("ORDERS", InstanceSelector.ALL, "quick", true);
+        subscribe("PAYMENT", InstanceSelector.ALL, "other", true);
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> api.get("/registry/subscribers").json().path("behind").asInt() == 1);
         Answer all = api.get("/registry/subscribers?limit=2");
@@ -273,23 +273,23 @@ class RegistryCallsTest {
         }
     }
 
-    private void subscribe(String service, Selector selector, String who, boolean ready) {
+    private void subscribe(String service, InstanceSelector selector, String who, boolean ready) {
         api.registry
-                .push()
+                .pushEngine()
                 .subscribe(
                         "default",
                         service,
                         selector,
                         0,
                         who,
-                        new Subscriber() {
+                        new PushSubscriber() {
                             @Override
-                            public boolean ready() {
+                            public boolean isReady() {
                                 return ready;
                             }
 
                             @Override
-                            public int push(Delta delta) {
+                            public int push(ServiceDelta delta) {
                                 return 1;
                             }
                         });

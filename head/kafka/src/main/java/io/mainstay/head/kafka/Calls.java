@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.Principal;
 import io.mainstay.log.api.AclStore;
 import io.mainstay.log.api.GroupSettings;
@@ -99,7 +99,7 @@ final class Calls {
             ConsumerGroups consumers,
             ProducerTransactions transactions,
             PartitionProducers producers,
-            Access access,
+            AccessControl access,
             AclStore acls,
             QuotaStore quotas,
             ShareGroups shares,

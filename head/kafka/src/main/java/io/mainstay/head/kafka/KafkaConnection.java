@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Principal;
 import io.mainstay.head.kafka.RequestMemory.Reservation;
@@ -130,7 +130,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         }
     }
 
-    KafkaConnection(Calls calls, Authenticator authenticator, Access access, Listener listener) {
+    KafkaConnection(Calls calls, Authenticator authenticator, AccessControl access, Listener listener) {
         this.calls = calls;
         this.sasl =
                 new Sasl(

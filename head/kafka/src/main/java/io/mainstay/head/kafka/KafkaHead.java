@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
@@ -52,7 +52,7 @@ final class KafkaHead implements Head {
         TcpServer<KafkaConnection> server =
                 new TcpServer<>("kafka", new TcpLimits(config.maxConnections(), IDLE));
         KafkaHead head = new KafkaHead(server);
-        Access access = context.services().get(Access.class);
+        AccessControl access = context.services().get(AccessControl.class);
         Calls calls =
                 new Calls(
                         config,
@@ -82,7 +82,7 @@ final class KafkaHead implements Head {
     }
 
     private static Authenticator authenticator(
-            Listener listener, HeadContext context, Access access) {
+            Listener listener, HeadContext context, AccessControl access) {
         return switch (listener.authentication()) {
             case AS_THE_NODE -> context.authenticator();
             case SASL -> new AccessAuthenticator(access, true);

@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Credentials;
@@ -42,7 +42,7 @@ final class Sasl {
                     ScramMechanism.SCRAM_SHA_512.mechanismName());
 
     private final Authenticator users;
-    private final Access access;
+    private final AccessControl access;
     private final boolean offered;
 
     /// Empty: none yet.
@@ -52,7 +52,7 @@ final class Sasl {
     private boolean bareTokens;
 
     /// @param offered false on a listener without authentication
-    Sasl(Authenticator users, Access access, boolean offered) {
+    Sasl(Authenticator users, AccessControl access, boolean offered) {
         this.offered = offered;
         this.users = users;
         this.access = access;

@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.ScramSecret;
 
 import org.apache.kafka.common.errors.SaslAuthenticationException;
@@ -21,11 +21,11 @@ import javax.security.sasl.SaslException;
 final class Scram {
 
     private final ScramMechanism mechanism;
-    private final Access access;
+    private final AccessControl access;
     private final ScramSaslServer server;
 
     /// @param name one of [ScramMechanism#mechanismNames]
-    Scram(String name, Access access) {
+    Scram(String name, AccessControl access) {
         this.mechanism = ScramMechanism.forMechanismName(name);
         this.access = access;
         try {
@@ -41,7 +41,7 @@ final class Scram {
             if (callback instanceof NameCallback name) {
                 user = name.getDefaultName();
             } else if (callback instanceof ScramCredentialCallback wanted) {
-                for (ScramSecret secret : access.scram(user)) {
+                for (ScramSecret secret : access.scramSecrets(user)) {
                     if (secret.mechanism().equals(mechanism.mechanismName())) {
                         wanted.scramCredential(
                                 new ScramCredential(

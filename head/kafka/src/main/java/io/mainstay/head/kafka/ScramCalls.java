@@ -1,9 +1,9 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.ScramSecret;
-import io.mainstay.access.api.User;
+import io.mainstay.access.api.UserInfo;
 
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Secrets for SCRAM by Kafka's admin client and `kafka-configs.sh`, of users who are there.
-record ScramCalls(Access access) {
+record ScramCalls(AccessControl access) {
 
     private static final String NOBODY = "there is no such user; 'mainstay user add' makes one";
     private static final String REPEATED = "The request names the user more than once";
@@ -44,8 +44,8 @@ record ScramCalls(Access access) {
         List<String> names =
                 asked == null || asked.isEmpty()
                         ? access.users().stream()
-                                .map(User::name)
-                                .filter(name -> !access.scram(name).isEmpty())
+                                .map(UserInfo::name)
+                                .filter(name -> !access.scramSecrets(name).isEmpty())
                                 .toList()
                         : asked.stream().map(UserName::name).toList();
         Set<String> repeated = repeated(names.stream());
@@ -59,7 +59,7 @@ record ScramCalls(Access access) {
                                         .setErrorMessage(REPEATED));
                 continue;
             }
-            List<ScramSecret> secrets = access.scram(name);
+            List<ScramSecret> secrets = access.scramSecrets(name);
             DescribeUserScramCredentialsResult result =
                     new DescribeUserScramCredentialsResult().setUser(name);
             for (ScramSecret secret : secrets) {
@@ -116,7 +116,7 @@ record ScramCalls(Access access) {
             AlterUserScramCredentialsResponseData answer, ScramCredentialDeletion deletion) {
         ScramMechanism mechanism = mechanism(deletion.mechanism());
         if (mechanism != null
-                && access.scram(deletion.name()).stream()
+                && access.scramSecrets(deletion.name()).stream()
                         .noneMatch(
                                 secret -> secret.mechanism().equals(mechanism.mechanismName()))) {
             return told(

@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.PolicyView;
@@ -25,7 +25,7 @@ final class DefinitionsExport {
 
     /// Everything.
     static Map<String, @Nullable Object> all(Services services) {
-        Access access = services.access();
+        AccessControl access = services.access();
         Collection<VhostView> vhosts = services.view().vhosts();
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
         version(all, services);

@@ -191,8 +191,8 @@ final class DefinitionsImport {
         return switch (outcome) {
             case AccessOutcome.Done done -> "";
             case AccessOutcome.NotFound notFound -> "it is not there";
-            case AccessOutcome.Refused refused -> refused.why();
-            case AccessOutcome.Unknown unknown -> unknown.why();
+            case AccessOutcome.Rejected refused -> refused.message();
+            case AccessOutcome.Unknown unknown -> unknown.message();
         };
     }
 

@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.UserSecret;
@@ -32,8 +32,8 @@ final class FirstUser {
 
     /// Completes with [AccessOutcome.Done] when other users may be made.
     static CompletableFuture<AccessOutcome> keepGuest(Services services) {
-        Access access = services.access();
-        if (access.required()) {
+        AccessControl access = services.access();
+        if (access.isAuthRequired()) {
             return CompletableFuture.completedFuture(new AccessOutcome.Done(access.revision()));
         }
         announce(services);
@@ -56,7 +56,7 @@ final class FirstUser {
 
     /// Clients that came without credentials so far want to know why they are refused.
     static void announce(Services services) {
-        if (!services.access().required()) {
+        if (!services.access().isAuthRequired()) {
             LOG.warn(
                     "The first user is made in RabbitMQ's way: messaging asks for credentials from now on, the other ports stay as they are");
         }

@@ -32,7 +32,7 @@ final class Outcomes {
         switch (outcome) {
             case AccessOutcome.Done done -> {}
             case AccessOutcome.NotFound notFound -> throw RefusedException.notFound();
-            case AccessOutcome.Refused(AccessOutcome.Reason reason, String why) ->
+            case AccessOutcome.Rejected(AccessOutcome.Reason reason, String why) ->
                     throw switch (reason) {
                         case INVALID, LAST_ADMIN, LIMIT -> RefusedException.bad(why);
                         case UNAVAILABLE -> RefusedException.unavailable(why);

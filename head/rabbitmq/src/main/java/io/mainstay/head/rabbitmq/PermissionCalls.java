@@ -66,7 +66,7 @@ final class PermissionCalls {
     static List<PermissionView> all(Services services) {
         TopologyView view = services.view();
         List<PermissionView> all = new ArrayList<>(view.permissions());
-        if (!services.access().required()
+        if (!services.access().isAuthRequired()
                 && view.permission(AccessLimits.GUEST, FirstUser.DEFAULT_VHOST) == null) {
             all.add(FirstUser.PERMISSION);
         }

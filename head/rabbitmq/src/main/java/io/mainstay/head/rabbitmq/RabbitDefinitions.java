@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.head.base.Definitions;
 import io.mainstay.head.web.RateBook;
@@ -25,7 +25,7 @@ final class RabbitDefinitions implements Definitions {
     }
 
     static RabbitDefinitions of(
-            RabbitHeadConfig config, Messaging messaging, Access access, Clock clock) {
+            RabbitHeadConfig config, Messaging messaging, AccessControl access, Clock clock) {
         MessagingTotals totals = new MessagingTotals(messaging, clock);
         return new RabbitDefinitions(
                 new Services(

@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
@@ -36,7 +36,7 @@ public final class RabbitHead implements Head {
             RabbitHeadConfig config,
             Messaging messaging,
             MessagingTotals totals,
-            Access access,
+            AccessControl access,
             Authenticator authenticator,
             Supplier<String> adminUrl,
             Clock clock,

@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.Definitions;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -58,7 +58,7 @@ public final class RabbitHeadFactory implements HeadFactory {
                         RabbitDefinitions.of(
                                 config,
                                 context.services().get(Messaging.class),
-                                context.services().get(Access.class),
+                                context.services().get(AccessControl.class),
                                 context.platform().clock()));
     }
 
@@ -68,7 +68,7 @@ public final class RabbitHeadFactory implements HeadFactory {
                 context.services().get(RabbitHeadConfig.class),
                 context.services().get(Messaging.class),
                 context.services().get(MessagingTotals.class),
-                context.services().get(Access.class),
+                context.services().get(AccessControl.class),
                 context.authenticator(),
                 () -> context.address("http"),
                 context.platform().clock(),

@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.web.RateBook;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopologyView;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 record Services(
         RabbitHeadConfig config,
         Messaging messaging,
-        Access access,
+        AccessControl access,
         Supplier<String> adminUrl,
         Clock clock,
         MessagingTotals totals,

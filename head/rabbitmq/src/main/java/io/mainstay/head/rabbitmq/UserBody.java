@@ -61,7 +61,7 @@ final class UserBody {
         }
         String ours = body.text(OUR_HASH);
         if (ours != null) {
-            return new UserSecret.Hashed(HashAlgorithm.ARGON_2.word(), ours);
+            return new UserSecret.Hashed(HashAlgorithm.ARGON_2.externalName(), ours);
         }
         String hash = body.text("password_hash", "");
         if (hash.isEmpty()) {
@@ -69,13 +69,13 @@ final class UserBody {
         }
         String word = body.text("hashing_algorithm");
         @Nullable HashAlgorithm algorithm =
-                word == null ? HashAlgorithm.guess(hash) : HashAlgorithm.of(word);
+                word == null ? HashAlgorithm.detect(hash) : HashAlgorithm.of(word);
         if (algorithm == null) {
             throw RefusedException.bad(
                     word == null
                             ? "the password hash is of no known algorithm"
                             : "hashing_algorithm is '%s', which is not known here".formatted(word));
         }
-        return new UserSecret.Hashed(algorithm.word(), hash);
+        return new UserSecret.Hashed(algorithm.externalName(), hash);
     }
 }

@@ -1,10 +1,10 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.access.api.Access;
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.HashAlgorithm;
-import io.mainstay.access.api.User;
+import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.messaging.api.TopologyChange;
@@ -30,7 +30,7 @@ final class UserCalls {
     private static final String USER = USERS + "/{user}";
 
     private static final UserSecret.Hashed NO_HASH =
-            new UserSecret.Hashed(HashAlgorithm.SHA_256.word(), "");
+            new UserSecret.Hashed(HashAlgorithm.SHA_256.externalName(), "");
 
     private UserCalls() {}
 
@@ -78,8 +78,8 @@ final class UserCalls {
 
     /// While there are none, guest is shown who may enter then.
     private static List<Map<String, @Nullable Object>> all(Services services) {
-        Access access = services.access();
-        return access.required()
+        AccessControl access = services.access();
+        return access.isAuthRequired()
                 ? access.users().stream().map(user -> shape(user, services)).toList()
                 : List.of(
                         shape(
@@ -89,10 +89,10 @@ final class UserCalls {
                                 services.view()));
     }
 
-    static Map<String, @Nullable Object> shape(User user, Services services) {
+    static Map<String, @Nullable Object> shape(UserInfo user, Services services) {
         return shape(
                 user.name(),
-                services.access().hash(user.name()).orElse(NO_HASH),
+                services.access().passwordHash(user.name()).orElse(NO_HASH),
                 UserTags.of(user.role(), user.tags()),
                 services.view());
     }
@@ -101,9 +101,9 @@ final class UserCalls {
             String name, UserSecret.Hashed hashed, List<String> tags, TopologyView view) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("name", name);
-        boolean ours = HashAlgorithm.ARGON_2.word().equals(hashed.algorithm());
+        boolean ours = HashAlgorithm.ARGON_2.externalName().equals(hashed.algorithm());
         fields.put("password_hash", ours ? "" : hashed.hash());
-        fields.put("hashing_algorithm", ours ? HashAlgorithm.SHA_256.word() : hashed.algorithm());
+        fields.put("hashing_algorithm", ours ? HashAlgorithm.SHA_256.externalName() : hashed.algorithm());
         if (ours) {
             // RabbitMQ refuses a file with a hash that it cannot read, and ignores what it does not
             // know.
@@ -173,13 +173,13 @@ final class UserCalls {
     }
 
     /// Whether there is nothing to change: a change signs the user out of browsers, also who loads a file that the same node wrote.
-    private static boolean isSo(Access access, String name, List<String> tags, UserSecret secret) {
+    private static boolean isSo(AccessControl access, String name, List<String> tags, UserSecret secret) {
         return access.user(name)
                 .filter(
                         user ->
                                 Set.copyOf(UserTags.of(user.role(), user.tags()))
                                         .equals(Set.copyOf(tags)))
-                .flatMap(user -> access.hash(name))
+                .flatMap(user -> access.passwordHash(name))
                 .filter(secret::equals)
                 .isPresent();
     }
@@ -220,12 +220,12 @@ final class UserCalls {
 
     private static CompletableFuture<AccessOutcome> remove(RabbitRequest request, String name) {
         Services services = request.services();
-        Access access = services.access();
+        AccessControl access = services.access();
         if (!services.config().loopback()
                 && access.users().size() == 1
                 && access.user(name).isPresent()) {
             return CompletableFuture.completedFuture(
-                    new AccessOutcome.Refused(
+                    new AccessOutcome.Rejected(
                             AccessOutcome.Reason.LAST_ADMIN,
                             name + " is the last user, and other machines can reach this node"));
         }

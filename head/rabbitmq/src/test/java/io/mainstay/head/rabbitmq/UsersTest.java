@@ -53,7 +53,7 @@ class UsersTest {
                         "{\"name\":\"guest\",\"tags\":[\"administrator\"],\"is_internal_user\":true}");
         assertThat(node.get("/api/users").json().path(0).path("name").stringValue())
                 .isEqualTo("guest");
-        assertThat(node.access.required()).isFalse();
+        assertThat(node.access.isAuthRequired()).isFalse();
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.mainstay.head.zookeeper;
 
-import io.mainstay.access.api.Port;
+import io.mainstay.access.api.AuthPort;
 import io.mainstay.common.Check;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
@@ -254,7 +254,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                         Set.copyOf(values.list(SASL_SUPER_USERS)),
                         values.isOn(SKIP_ACL)),
                 saslUsers,
-                PortAuthenticator.of(context, Port.ZOOKEEPER),
+                PortAuthenticator.of(context, AuthPort.ZOOKEEPER),
                 new CutOff(coordination, clients),
                 context.platform().clock());
     }

@@ -4,10 +4,10 @@ import io.mainstay.gateway.filter.Balance;
 import io.mainstay.gateway.filter.Url;
 import io.mainstay.gateway.http.Request;
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceInstancesView;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ public final class Balancer {
     public interface Views {
 
         /// @param service in capitals
-        @Nullable ServiceView of(String namespace, String service);
+        @Nullable ServiceInstancesView of(String namespace, String service);
     }
 
     /// @param view `null` for a fixed list of servers
@@ -45,7 +45,7 @@ public final class Balancer {
     /// @param sinceMs Unix time from which on each is up
     /// @param near those of the gateway's zone; `null`: there are none, or all are
     private record Targets(
-            @Nullable ServiceView view,
+            @Nullable ServiceInstancesView view,
             List<Backend> backends,
             long[] weights,
             boolean equal,
@@ -160,7 +160,7 @@ public final class Balancer {
             return listed(balance.servers());
         }
         String namespace = balance.namespace();
-        ServiceView view = registry.of(namespace, service.toUpperCase(Locale.ROOT));
+        ServiceInstancesView view = registry.of(namespace, service.toUpperCase(Locale.ROOT));
         // Names of services have no slash.
         String name =
                 namespace.equals(InstanceKey.DEFAULT_NAMESPACE)
@@ -191,17 +191,17 @@ public final class Balancer {
     }
 
     @SuppressWarnings("ReferenceEquality") // each change makes a new view
-    private static boolean sameView(@Nullable ServiceView one, ServiceView other) {
+    private static boolean sameView(@Nullable ServiceInstancesView one, ServiceInstancesView other) {
         return one == other;
     }
 
-    private Targets made(ServiceView view, Map<String, String> only) {
-        List<Instance> up =
+    private Targets made(ServiceInstancesView view, Map<String, String> only) {
+        List<RegisteredInstance> up =
                 view.instances().stream()
-                        .filter(one -> one.status() == InstanceStatus.UP && one.weight() > 0)
+                        .filter(one -> one.status() == ServiceInstanceStatus.UP && one.weight() > 0)
                         .filter(one -> has(one, only))
                         .toList();
-        List<Instance> near =
+        List<RegisteredInstance> near =
                 zone.isEmpty()
                         ? List.of()
                         : up.stream().filter(one -> one.zone().equals(zone)).toList();
@@ -209,7 +209,7 @@ public final class Balancer {
         return made(view, up, some ? made(view, near, null) : null);
     }
 
-    private static boolean has(Instance instance, Map<String, String> only) {
+    private static boolean has(RegisteredInstance instance, Map<String, String> only) {
         return only.entrySet().stream()
                 .allMatch(
                         wanted ->
@@ -218,14 +218,14 @@ public final class Balancer {
                                                 .equals(instance.metadata().get(wanted.getKey())));
     }
 
-    private Targets made(ServiceView view, List<Instance> instances, @Nullable Targets near) {
+    private Targets made(ServiceInstancesView view, List<RegisteredInstance> instances, @Nullable Targets near) {
         List<Backend> up = new ArrayList<>();
         long[] sums = new long[instances.size()];
         long[] sinceMs = new long[instances.size()];
         long sum = 0;
         boolean equal = true;
         for (int at = 0; at < sums.length; at++) {
-            Instance instance = instances.get(at);
+            RegisteredInstance instance = instances.get(at);
             boolean secure = !instance.port().enabled() && instance.securePort().enabled();
             String host =
                     // A certificate names the host.

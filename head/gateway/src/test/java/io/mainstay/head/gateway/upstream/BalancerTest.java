@@ -8,11 +8,11 @@ import io.mainstay.gateway.filter.Url;
 import io.mainstay.gateway.http.Fields;
 import io.mainstay.gateway.http.Request;
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.Instance;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.InstanceStatus;
-import io.mainstay.registry.api.Lease;
-import io.mainstay.registry.api.ServiceView;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ServiceInstancesView;
 
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +26,7 @@ import java.util.TreeMap;
 class BalancerTest {
 
     private long nowMs = 1_000_000;
-    private final TreeMap<String, ServiceView> services = new TreeMap<>();
+    private final TreeMap<String, ServiceInstancesView> services = new TreeMap<>();
     private final Balancer balancer =
             new Balancer(
                     (_, name) -> services.get(name),
@@ -43,14 +43,14 @@ class BalancerTest {
                         }
                     });
 
-    private static Instance instance(int port, String zone, long upSinceMs) {
-        return new Instance(
+    private static RegisteredInstance instance(int port, String zone, long upSinceMs) {
+        return new RegisteredInstance(
                 new InstanceKey("default", "ORDERS", "i" + port),
                 "",
                 "localhost",
                 "127.0.0.1",
-                new Instance.Endpoint(port, true),
-                new Instance.Endpoint(0, false),
+                new RegisteredInstance.Endpoint(port, true),
+                new RegisteredInstance.Endpoint(0, false),
                 "",
                 "",
                 zone,
@@ -58,9 +58,9 @@ class BalancerTest {
                 new TreeMap<>(),
                 new TreeMap<>(Map.of("pool", port == 3 ? "reports" : "shop")),
                 new TreeMap<>(),
-                InstanceStatus.UP,
+                ServiceInstanceStatus.UP,
                 null,
-                new Lease(30_000, 90_000),
+                new LeaseTerms(30_000, 90_000),
                 upSinceMs,
                 upSinceMs,
                 0,
@@ -87,9 +87,9 @@ class BalancerTest {
         return counts;
     }
 
-    private void register(Instance... instances) {
+    private void register(RegisteredInstance... instances) {
         services.put(
-                "ORDERS", new ServiceView("default", "ORDERS", 1, List.of(instances), Map.of()));
+                "ORDERS", new ServiceInstancesView("default", "ORDERS", 1, List.of(instances), Map.of()));
     }
 
     @Test

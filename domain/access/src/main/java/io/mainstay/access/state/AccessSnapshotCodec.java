@@ -1,0 +1,94 @@
+package io.mainstay.access.state;
+
+import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.PortAuthPolicy;
+import io.mainstay.access.api.Role;
+import io.mainstay.access.command.AccessFieldCodec;
+import io.mainstay.access.view.UserRecord;
+import io.mainstay.common.Check;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The bytes of a snapshot, version 5: revision, then for each user in order of names
+/// `1, role, name, password hash, created, changed, token count (1 byte), (label, digest)…, namespaces, tags`, then `0`, closed ports, ports that are kept
+/// open. Version 4 knows no [Port#ZOOKEEPER]: it is closed where all others were. Version 3 has no ports: with users all were closed. Version 2 has no tags, version 1 no namespaces either. They are read and no longer written.
+final class AccessSnapshotCodec {
+
+    static final int VERSION = 5;
+
+    private AccessSnapshotCodec() {}
+
+    static byte[] encode(long revision, SortedMap<String, UserRecord> users, PortAuthPolicy ports) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(256);
+        AccessFieldCodec.number(out, revision);
+        for (UserRecord user : users.values()) {
+            out.write(1);
+            out.write(user.role().number());
+            AccessFieldCodec.string(out, user.name());
+            AccessFieldCodec.string(out, user.passwordHash());
+            AccessFieldCodec.number(out, user.createdMs());
+            AccessFieldCodec.number(out, user.changedMs());
+            out.write(user.tokens().size());
+            user.tokens()
+                    .forEach(
+                            (label, digest) -> {
+                                AccessFieldCodec.string(out, label);
+                                AccessFieldCodec.string(out, digest);
+                            });
+            AccessFieldCodec.strings(out, user.namespaces());
+            AccessFieldCodec.strings(out, user.tags());
+        }
+        out.write(0);
+        AccessFieldCodec.ports(out, ports.closed());
+        AccessFieldCodec.ports(out, ports.keptOpen());
+        return out.toByteArray();
+    }
+
+    /// What a snapshot has besides the users.
+    record Metadata(long revision, PortAuthPolicy ports) {}
+
+    /// Fills `users`, which is empty.
+    static Metadata decode(int version, ByteBuffer in, SortedMap<String, UserRecord> users) {
+        Check.that(version >= 1 && version <= VERSION, "users of version %d", version);
+        long revision = in.getLong();
+        while (in.get() != 0) {
+            Role role = AccessFieldCodec.role(in);
+            String name = AccessFieldCodec.string(in);
+            String hash = AccessFieldCodec.string(in);
+            long createdMs = in.getLong();
+            long changedMs = in.getLong();
+            int count = in.get() & 0xff;
+            SortedMap<String, String> tokens = new TreeMap<>();
+            for (int i = 0; i < count; i++) {
+                tokens.put(AccessFieldCodec.string(in), AccessFieldCodec.string(in));
+            }
+            List<String> namespaces = version == 1 ? List.of() : AccessFieldCodec.strings(in);
+            List<String> tags = version <= 2 ? List.of() : AccessFieldCodec.strings(in);
+            users.put(
+                    name,
+                    new UserRecord(
+                            name, role, namespaces, tags, hash, tokens, createdMs, changedMs));
+        }
+        if (version <= 3) {
+            return new Metadata(revision, users.isEmpty() ? PortAuthPolicy.OPEN : PortAuthPolicy.OPEN.closeAll());
+        }
+        PortAuthPolicy ports = new PortAuthPolicy(AccessFieldCodec.ports(in), AccessFieldCodec.ports(in));
+        return new Metadata(revision, version == 4 ? withZooKeeper(ports) : ports);
+    }
+
+    /// The port came later: a node that was closed as a whole stays so.
+    private static PortAuthPolicy withZooKeeper(PortAuthPolicy ports) {
+        EnumSet<AuthPort> decided = EnumSet.of(AuthPort.ZOOKEEPER);
+        decided.addAll(ports.closed());
+        decided.addAll(ports.keptOpen());
+        boolean wasFullyClosed =
+                !ports.closed().isEmpty() && decided.containsAll(EnumSet.allOf(AuthPort.class));
+        return wasFullyClosed ? ports.close(Set.of(AuthPort.ZOOKEEPER)) : ports;
+    }
+}

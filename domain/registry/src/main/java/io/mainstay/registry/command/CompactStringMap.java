@@ -1,0 +1,167 @@
+package io.mainstay.registry.command;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// An immutable sorted map of texts in one array: `key, value, key, value …` in the natural order of the keys.
+///
+/// A tree needs 40 bytes for an entry where this needs 8, and a registry holds a dozen entries for each of many thousand instances.
+final class CompactStringMap extends AbstractMap<String, String> implements SortedMap<String, String> {
+    private final String[] keysAndValues;
+
+    private CompactStringMap(String[] keysAndValues) {
+        this.keysAndValues = keysAndValues;
+    }
+
+    /// @param texts keys and values in turn; the map's own from here on. Of equal keys the last counts.
+    static SortedMap<String, String> of(String[] keysAndValues) {
+        for (int index = 2; index < keysAndValues.length; index += 2) {
+            if (keysAndValues[index - 2].compareTo(keysAndValues[index]) >= 0) {
+                return new CompactStringMap(sorted(keysAndValues));
+            }
+        }
+        return new CompactStringMap(keysAndValues);
+    }
+
+    private static String[] sorted(String[] keysAndValues) {
+        TreeMap<String, String> entries = new TreeMap<>();
+        for (int index = 0; index < keysAndValues.length; index += 2) {
+            entries.put(keysAndValues[index], keysAndValues[index + 1]);
+        }
+        String[] sorted = new String[2 * entries.size()];
+        int index = 0;
+        for (Map.Entry<String, String> entry : entries.entrySet()) {
+            sorted[index++] = entry.getKey();
+            sorted[index++] = entry.getValue();
+        }
+        return sorted;
+    }
+
+    @Override
+    public int size() {
+        return keysAndValues.length / 2;
+    }
+
+    @Override
+    public @Nullable String get(@Nullable Object key) {
+        int index = key instanceof String text ? indexOf(text) : -1;
+        return index < 0 ? null : keysAndValues[index + 1];
+    }
+
+    @Override
+    public boolean containsKey(@Nullable Object key) {
+        return key instanceof String text && indexOf(text) >= 0;
+    }
+
+    private int indexOf(String key) {
+        int low = 0;
+        int high = size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int order = keysAndValues[2 * middle].compareTo(key);
+            if (order == 0) {
+                return 2 * middle;
+            }
+            if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return -1;
+    }
+
+    @Override
+    public Set<Map.Entry<String, String>> entrySet() {
+        return new AbstractSet<>() {
+            @Override
+            public int size() {
+                return CompactStringMap.this.size();
+            }
+
+            @Override
+            public Iterator<Map.Entry<String, String>> iterator() {
+                return new EntryIterator();
+            }
+        };
+    }
+
+    private final class EntryIterator implements Iterator<Map.Entry<String, String>> {
+        private int next;
+
+        @Override
+        public boolean hasNext() {
+            return next < keysAndValues.length;
+        }
+
+        @Override
+        public Map.Entry<String, String> next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
+            }
+            next += 2;
+            return Map.entry(keysAndValues[next - 2], keysAndValues[next - 1]);
+        }
+    }
+
+    /// Natural order.
+    @Override
+    public @Nullable Comparator<? super String> comparator() {
+        return null;
+    }
+
+    @Override
+    public String firstKey() {
+        return key(0);
+    }
+
+    @Override
+    public String lastKey() {
+        return key(keysAndValues.length - 2);
+    }
+
+    private String key(int index) {
+        if (keysAndValues.length == 0) {
+            throw new NoSuchElementException("the map is empty");
+        }
+        return keysAndValues[index];
+    }
+
+    @Override
+    public SortedMap<String, String> subMap(String from, String to) {
+        int begin = ceilingIndex(from);
+        return range(begin, Math.max(begin, ceilingIndex(to)));
+    }
+
+    @Override
+    public SortedMap<String, String> headMap(String to) {
+        return range(0, ceilingIndex(to));
+    }
+
+    @Override
+    public SortedMap<String, String> tailMap(String from) {
+        return range(ceilingIndex(from), keysAndValues.length);
+    }
+
+    private int ceilingIndex(String key) {
+        int index = 0;
+        while (index < keysAndValues.length && keysAndValues[index].compareTo(key) < 0) {
+            index += 2;
+        }
+        return index;
+    }
+
+    private SortedMap<String, String> range(int begin, int end) {
+        return new CompactStringMap(Arrays.copyOfRange(keysAndValues, begin, end));
+    }
+}

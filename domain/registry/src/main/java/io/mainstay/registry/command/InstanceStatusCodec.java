@@ -1,0 +1,29 @@
+package io.mainstay.registry.command;
+
+import io.mainstay.common.Check;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+
+/// Numbers of statuses on disk; never used again for another.
+final class InstanceStatusCodec {
+    private InstanceStatusCodec() {}
+
+    static int numberOf(ServiceInstanceStatus status) {
+        return switch (status) {
+            case UP -> 1;
+            case DOWN -> 2;
+            case STARTING -> 3;
+            case OUT_OF_SERVICE -> 4;
+            case UNKNOWN -> 5;
+        };
+    }
+
+    static ServiceInstanceStatus statusOf(long number) {
+        for (ServiceInstanceStatus status : ServiceInstanceStatus.values()) {
+            if (numberOf(status) == number) {
+                return status;
+            }
+        }
+        Check.that(false, "no instance status has the number %d", number);
+        throw new AssertionError();
+    }
+}

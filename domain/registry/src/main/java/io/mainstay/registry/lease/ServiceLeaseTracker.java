@@ -1,0 +1,78 @@
+package io.mainstay.registry.lease;
+
+import io.mainstay.registry.lease.LeaseTable.ServiceLeases;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// What the [LeaseDecider] remembers of one service, and what it counted at this tick.
+final class ServiceLeaseTracker {
+    private static final long NANOS = 1_000_000L;
+
+    /// A lease that ran out; `seenBeat` is its last beat.
+    record ExpiredLease(LeaseSlot slot, long seenHeartbeat) {}
+
+    final ProtectionAlarm alarm = new ProtectionAlarm();
+    final List<ExpiredLease> expired = new ArrayList<>();
+    int expected;
+    int missing;
+
+    /// Times of the latest evictions without evidence of death: each still counts as a silent instance.
+    private final ArrayDeque<Long> unconfirmedEvictions = new ArrayDeque<>();
+
+    void count(long now, ServiceLeases leases, PeerHeartbeatTracker peers, ProtectionConfig config) {
+        expired.clear();
+        expected = 0;
+        missing = 0;
+        for (Map.Entry<String, LeaseSlot> entry : leases.byInstanceId().entrySet()) {
+            LeaseSlot slot = entry.getValue();
+            if (slot.isHealthy(now)) {
+                expected++;
+                slot.clearSuspension();
+            } else {
+                countSuspect(now, slot, peers.evaluationTime(slot, now), config);
+            }
+        }
+        pruneEvictions(now, config);
+        expected += unconfirmedEvictions.size();
+        missing += unconfirmedEvictions.size();
+    }
+
+    /// A condemned instance is known to be dead: it is neither expected nor missing.
+    private void countSuspect(long now, LeaseSlot slot, long evaluationTime, ProtectionConfig config) {
+        LeaseSlot.State state = slot.inspect(evaluationTime);
+        if (state == null) {
+            return;
+        }
+        if (slot.isSuspended && now - slot.suspendedSince > config.maxSuspendMs() * NANOS) {
+            slot.confirmDead();
+        }
+        boolean confirmedDead = slot.isConfirmedDead(state.lastHeartbeat());
+        if (!confirmedDead) {
+            expected++;
+            missing += state.missing() ? 1 : 0;
+        }
+        if (state.expired()) {
+            expired.add(new ExpiredLease(slot, state.lastHeartbeat()));
+        } else {
+            slot.clearSuspension();
+        }
+    }
+
+    private void pruneEvictions(long now, ProtectionConfig config) {
+        while (!unconfirmedEvictions.isEmpty() && now - unconfirmedEvictions.getFirst() >= config.clearAfterMs() * NANOS) {
+            unconfirmedEvictions.removeFirst();
+        }
+    }
+
+    void recordUnconfirmedEviction(long now) {
+        unconfirmedEvictions.addLast(now);
+    }
+
+    /// Whether a lease ended of somebody who is not known to be dead.
+    boolean hasNewExpiry() {
+        return expired.stream().anyMatch(lease -> !lease.slot().isConfirmedDead(lease.seenHeartbeat()));
+    }
+}

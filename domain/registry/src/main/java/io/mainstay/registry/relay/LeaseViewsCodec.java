@@ -1,0 +1,57 @@
+package io.mainstay.registry.relay;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.LeaseView;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The bytes of the leases of one service: its name once, and why evictions are held only where that is not what stands before.
+public final class LeaseViewsCodec implements RpcMethod.Codec<List<LeaseView>> {
+
+    private static final int LEASE_BYTES = 48;
+
+    @Override
+    public ByteBuffer write(List<LeaseView> leases) {
+        FieldWriter out = new FieldWriter(64 + LEASE_BYTES * leases.size());
+        out.number(leases.size());
+        if (!leases.isEmpty()) {
+            InstanceKey first = leases.getFirst().key();
+            out.text(first.namespace()).text(first.service());
+        }
+        String suspendReason = "";
+        for (LeaseView lease : leases) {
+            out.text(lease.key().instanceId());
+            out.number(lease.lastHeartbeatAgeMs()).number(lease.remainingMs()).number(lease.heartbeats());
+            out.flag(!lease.suspendReason().equals(suspendReason));
+            if (!lease.suspendReason().equals(suspendReason)) {
+                suspendReason = lease.suspendReason();
+                out.text(suspendReason);
+            }
+        }
+        return out.finish();
+    }
+
+    @Override
+    public List<LeaseView> read(ByteBuffer bytes) {
+        FieldReader in = new FieldReader(bytes);
+        int count = in.count(5);
+        List<LeaseView> leases = new ArrayList<>(count);
+        String namespace = count == 0 ? "" : in.text();
+        String service = count == 0 ? "" : in.text();
+        String suspendReason = "";
+        for (int i = 0; i < count; i++) {
+            InstanceKey key = new InstanceKey(namespace, service, in.text());
+            long ageMs = in.number();
+            long remainingMs = in.number();
+            long heartbeats = in.number();
+            suspendReason = in.flag() ? in.text() : suspendReason;
+            leases.add(new LeaseView(key, ageMs, remainingMs, suspendReason, heartbeats));
+        }
+        return leases;
+    }
+}

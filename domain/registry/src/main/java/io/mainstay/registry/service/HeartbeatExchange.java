@@ -1,0 +1,235 @@
+package io.mainstay.registry.service;
+
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.platform.Clock;
+import io.mainstay.registry.api.LeaseHolder;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.ProtectionView.Scope;
+import io.mainstay.registry.lease.HostLiveness;
+import io.mainstay.registry.lease.LeaseCounts;
+import io.mainstay.registry.lease.EvictionDecider;
+import io.mainstay.registry.lease.LeaseSlot;
+import io.mainstay.registry.lease.LeaseTable;
+import io.mainstay.registry.lease.LeaseTable.ServiceLeases;
+import io.mainstay.registry.lease.PeerHeartbeatTracker;
+import io.mainstay.registry.relay.HeartbeatBatcher;
+import io.mainstay.registry.relay.HeartbeatBatch;
+import io.mainstay.registry.relay.HeartbeatBatch.Heartbeat;
+import io.mainstay.registry.relay.HeartbeatBatch.SessionEnd;
+import io.mainstay.registry.relay.HeartbeatBatchCodec;
+import io.mainstay.registry.state.ServiceName;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/// Tells the other nodes what this one hears of leases, and takes their words. All but [#heard] and [#ended] on the ticker's thread.
+final class HeartbeatExchange {
+    private static final long NANOS = 1_000_000L;
+
+    /// A word that is lost is told again long before its node counts as gone.
+    private static final long TIMEOUT_MS = 600;
+
+    /// Between two words of a node that knows no instance: they only say that it is there.
+    private static final long IDLE_INTERVAL_MS = 500;
+
+    static final RpcMethod<HeartbeatBatch, Boolean> HEARTBEAT_BATCH =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.REGISTRY_HEARTBEATS,
+                    TIMEOUT_MS,
+                    new HeartbeatBatchCodec(),
+                    RpcMethod.ACK);
+
+    private final Clock clock;
+    private final PeerRpc rpc;
+    private final ToIntFunction<ServiceName> groupOf;
+    private final Supplier<Map<Integer, Integer>> currentLeaders;
+    private final LeaseTable table;
+    private final PeerHeartbeatTracker peers;
+    private final SessionEndListener sessionEndListener;
+    private final Executor ticker;
+    private final HeartbeatBatcher batcher = new HeartbeatBatcher();
+    private Map<Integer, Integer> leaders = Map.of();
+    private final TreeMap<Integer, List<Scope>> suspendedByNode = new TreeMap<>();
+    private long lastTick;
+    private long lastSentAt;
+    private volatile boolean isSingleNode;
+
+    /// Takes the end of a session of another node.
+    @FunctionalInterface
+    interface SessionEndListener {
+        void onSessionEnded(InstanceKey key, long registration, LeaseHolder session);
+    }
+
+    /// @param leadersNow the node that leads, by raft group; -1 where there is none
+    /// @param ticker runs tasks on the ticker's thread before the next decision
+    HeartbeatExchange(
+            Clock clock,
+            PeerRpc rpc,
+            ToIntFunction<ServiceName> groupOf,
+            Supplier<Map<Integer, Integer>> currentLeaders,
+            LeaseTable table,
+            PeerHeartbeatTracker peers,
+            SessionEndListener sessionEndListener,
+            Executor ticker) {
+        this.clock = clock;
+        this.rpc = rpc;
+        this.groupOf = groupOf;
+        this.currentLeaders = currentLeaders;
+        this.table = table;
+        this.peers = peers;
+        this.sessionEndListener = sessionEndListener;
+        this.ticker = ticker;
+        this.lastTick = clock.nanoTime();
+        this.lastSentAt = lastTick - IDLE_INTERVAL_MS * NANOS;
+        this.isSingleNode = rpc.transport().others().isEmpty();
+        rpc.serve(
+                HEARTBEAT_BATCH,
+                (node, batch, done) -> {
+                    long now = clock.nanoTime();
+                    ticker.execute(() -> onBatch(node, batch, now));
+                    done.accept(true);
+                });
+    }
+
+    /// Of more hosts nothing is told: a word stays small.
+    private static final int MAX_HOSTS = 1_000;
+
+    private LeaseHolder selfHolder() {
+        return new LeaseHolder(self(), "");
+    }
+
+    int self() {
+        return rpc.transport().self();
+    }
+
+    boolean isSingleNode() {
+        return isSingleNode;
+    }
+
+    /// An instance beat here or was registered here. Any thread.
+    void onHeartbeat(LeaseSlot slot) {
+        if (!isSingleNode) {
+            batcher.onHeartbeat(slot);
+        }
+    }
+
+    /// A session ended here. Any thread.
+    void onSessionEnded(InstanceKey key, long registration, String session) {
+        batcher.onSessionEnded(new SessionEnd(key, registration, session));
+    }
+
+    /// @param own counts of the leases that are led here
+    /// @param heldHere where evictions are held by this node
+    /// @param hosts what the instances that are led here say of machines
+    void tick(LeaseCounts localCounts, List<Scope> suspendedLocally, List<HostLiveness> hosts) {
+        long now = clock.nanoTime();
+        long lateMs = (now - lastTick) / NANOS - EvictionDecider.TICK_MS;
+        lastTick = now;
+        Set<Integer> others = rpc.transport().others();
+        suspendedByNode.keySet().retainAll(others);
+        isSingleNode = others.isEmpty();
+        if (isSingleNode || table.services().isEmpty() && now - lastSentAt < IDLE_INTERVAL_MS * NANOS) {
+            return;
+        }
+        lastSentAt = now;
+        refreshLeaders();
+        batcher.setHosts(
+                hosts.size() > MAX_HOSTS
+                        ? List.of()
+                        : hosts.stream()
+                                .map(
+                                        host ->
+                                                host.withName(
+                                                        ClientOrigin.relayed(host.host(), selfHolder())
+                                                                .address()))
+                                .toList());
+        batcher.nextBatches(
+                        now,
+                        lateMs > EvictionDecider.STALL_THRESHOLD_MS ? lateMs : 0,
+                        localCounts,
+                        suspendedLocally,
+                        others,
+                        key -> leaderOf(ServiceName.of(key)))
+                .forEach(
+                        (node, batch) ->
+                                rpc.call(
+                                        node,
+                                        HEARTBEAT_BATCH,
+                                        batch,
+                                        ack ->
+                                                ticker.execute(
+                                                        () ->
+                                                                batcher.onResponse(
+                                                                        node, ack.isPresent()))));
+    }
+
+    /// A new leader does not know who beats where: what this node heard is told once more.
+    private void refreshLeaders() {
+        Map<Integer, Integer> before = leaders;
+        leaders = currentLeaders.get();
+        if (leaders.equals(before)) {
+            return;
+        }
+        for (ServiceLeases service : table.services()) {
+            int group = groupOf.applyAsInt(service.name());
+            if (!Objects.equals(leaders.get(group), before.get(group))) {
+                service.byInstanceId().values().stream()
+                        .filter(slot -> slot.node() == self())
+                        .forEach(batcher::onHeartbeat);
+            }
+        }
+    }
+
+    private int leaderOf(ServiceName name) {
+        return leaders.getOrDefault(groupOf.applyAsInt(name), -1);
+    }
+
+    /// Where other nodes hold evictions, as they said last.
+    List<Scope> suspendedElsewhere() {
+        List<Scope> all = new ArrayList<>();
+        suspendedByNode.values().forEach(all::addAll);
+        return all;
+    }
+
+    private void onBatch(int node, HeartbeatBatch batch, long arrived) {
+        long sentAt = peers.sentAt(node, batch.sentNanos(), arrived);
+        for (Heartbeat heartbeat : batch.heartbeats()) {
+            LeaseSlot slot = table.find(heartbeat.key());
+            long at = sentAt - heartbeat.ageMs() * NANOS;
+            if (slot != null && slot.renew(at)) {
+                LeaseHolder holder = new LeaseHolder(node, heartbeat.session());
+                slot.recordOrigin(ClientOrigin.relayed(heartbeat.address(), holder), node, at);
+            }
+        }
+        List<HostLiveness> hosts =
+                batch.hosts().stream()
+                        .map(
+                                host ->
+                                        new HostLiveness(
+                                                ClientOrigin.unrelay(host.name(), selfHolder()),
+                                                host.missing(),
+                                                host.missedAgeMs() < 0
+                                                        ? Long.MIN_VALUE
+                                                        : sentAt - host.missedAgeMs() * NANOS,
+                                                host.late(),
+                                                sentAt - host.heartbeatAgeMs() * NANOS))
+                        .toList();
+        peers.onBatch(node, arrived, sentAt, batch.complete(), batch.counts(), hosts);
+        if (batch.stalledMs() > 0) {
+            peers.onPeerStall(node, batch.stalledMs() * NANOS, arrived, table.services());
+        }
+        for (SessionEnd end : batch.sessionEnds()) {
+            sessionEndListener.onSessionEnded(end.key(), end.registration(), new LeaseHolder(node, end.session()));
+        }
+        suspendedByNode.put(node, batch.suspended());
+    }
+}

@@ -1,0 +1,309 @@
+package io.mainstay.registry.service;
+
+import io.mainstay.common.Check;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.platform.Clock;
+import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.registry.api.LeaseHolder;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.command.RegistryCommand.Evict;
+import io.mainstay.registry.lease.EvictionDecider;
+import io.mainstay.registry.lease.EvictionLogAggregator;
+import io.mainstay.registry.lease.LeaseSlot;
+import io.mainstay.registry.lease.LeaseTable;
+import io.mainstay.registry.lease.LeaseTable.ServiceLeases;
+import io.mainstay.registry.lease.PeerHeartbeatTracker;
+import io.mainstay.registry.lease.InstanceProbe;
+import io.mainstay.registry.lease.ProtectionConfig;
+import io.mainstay.registry.lease.PendingSessionEvictions;
+import io.mainstay.registry.state.ServiceName;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/// Runs the [LeaseDecider] on the ticker's thread: hands it the leases of the groups that are led here, proposes its evictions, asks
+/// its probes. What other threads have to tell it waits in a queue until the next tick.
+final class LeaseManager {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseManager.class);
+
+    /// Services with held evictions that other nodes are told of.
+    private static final int MAX_REPORTED_SCOPES = 100;
+
+    private final Clock clock;
+    private final LeaseTable table;
+    private final ToIntFunction<ServiceName> groupOf;
+    private final EvictionDecider decider;
+    private final EvictionLogAggregator logAggregator = new EvictionLogAggregator();
+    private final InstanceProbe probe;
+    private final Function<InstanceKey, Optional<RegisteredInstance>> instances;
+    private final BiConsumer<Evict, Consumer<ChangeOutcome>> evict;
+    private final ConcurrentHashMap<Integer, Boolean> ledGroups = new ConcurrentHashMap<>();
+    private final ConcurrentLinkedQueue<Runnable> events = new ConcurrentLinkedQueue<>();
+    private final PendingSessionEvictions pendingEvictions;
+    private volatile ProtectionView protection;
+    private volatile @Nullable HeartbeatExchange exchange;
+
+    LeaseManager(
+            Clock clock,
+            LeaseTable table,
+            ToIntFunction<ServiceName> groupOf,
+            ProtectionConfig config,
+            InstanceProbe probe,
+            Function<InstanceKey, Optional<RegisteredInstance>> instances,
+            BiConsumer<Evict, Consumer<ChangeOutcome>> evict) {
+        this.clock = clock;
+        this.table = table;
+        this.groupOf = groupOf;
+        this.decider = new EvictionDecider(config);
+        this.pendingEvictions = new PendingSessionEvictions(decider.peers());
+        this.probe = probe;
+        this.instances = instances;
+        this.evict = evict;
+        this.protection =
+                new ProtectionView(
+                        config.enabled(),
+                        new ProtectionView.Scope("", "*", false, 0, 0, 0, ""),
+                        List.of());
+    }
+
+    /// From here on other nodes are told and heard.
+    ///
+    /// @param leaders see [LeaseTalk]
+    void start(PeerRpc rpc, Supplier<Map<Integer, Integer>> leaders) {
+        logAggregator.setNodeNameResolver(rpc.transport()::displayName);
+        exchange =
+                new HeartbeatExchange(
+                        clock,
+                        rpc,
+                        groupOf,
+                        leaders,
+                        table,
+                        decider.peers(),
+                        this::onSessionEnded,
+                        events::add);
+    }
+
+    /// A beat or a registration came to this node.
+    void onHeartbeat(LeaseSlot slot, ClientOrigin origin) {
+        HeartbeatExchange currentExchange = exchange;
+        slot.recordOrigin(origin, currentExchange == null ? 0 : currentExchange.self(), clock.nanoTime());
+        if (currentExchange != null) {
+            currentExchange.onHeartbeat(slot);
+        }
+    }
+
+    /// Ends an instance whose session ended, unless somebody else holds its lease by now, or it was registered anew after the offset `registration`. Who leads its
+    /// raft group decides, in a cluster when the others have told what they heard before.
+    ///
+    /// @param session as [Holder] names it
+    void onSessionEnded(InstanceKey key, long registration, LeaseHolder session) {
+        HeartbeatExchange currentExchange = exchange;
+        int self = currentExchange == null ? 0 : currentExchange.self();
+        boolean isLocalSession = session.node() == 0;
+        PendingSessionEvictions.SessionEnd end =
+                new PendingSessionEvictions.SessionEnd(
+                        key, registration, isLocalSession ? new LeaseHolder(self, session.session()) : session);
+        if (currentExchange == null || currentExchange.isSingleNode()) {
+            evictEnded(end);
+        } else if (isLocalSession && mayBeStale(key)) {
+            LOG.debug("The session of {} ended just after a silence; its lease decides", key);
+        } else if (isLeader(ServiceName.of(key))) {
+            events.add(() -> pendingEvictions.add(end));
+        } else if (isLocalSession) {
+            currentExchange.onSessionEnded(key, registration, session.session());
+        }
+    }
+
+    /// Then its client may have gone to a node that is not heard at the moment.
+    private boolean mayBeStale(InstanceKey key) {
+        LeaseSlot slot = table.find(key);
+        return slot != null && slot.mayBeStale();
+    }
+
+    private void evictEnded(PendingSessionEvictions.SessionEnd end) {
+        LeaseSlot slot = table.find(end.key());
+        if (slot != null && slot.endsWith(end.session(), clock.nanoTime())) {
+            evict.accept(
+                    new Evict(end.key(), end.registration()),
+                    outcome -> {
+                        // Refused or unknown: its lease ends by itself.
+                    });
+        }
+    }
+
+    ProtectionView protection() {
+        return protection;
+    }
+
+    boolean isLeader(ServiceName name) {
+        return ledGroups.containsKey(groupOf.applyAsInt(name));
+    }
+
+    void onLeadershipGained(int group) {
+        long now = clock.nanoTime();
+        for (ServiceLeases service : table.services()) {
+            if (groupOf.applyAsInt(service.name()) == group) {
+                service.byInstanceId().values().forEach(slot -> slot.restartLease(now));
+            }
+        }
+        ledGroups.put(group, true);
+        HeartbeatExchange currentExchange = exchange;
+        if (currentExchange != null && !currentExchange.isSingleNode()) {
+            // Its former leader may be gone, and those who beat there back off.
+            events.add(() -> restartLeases(group));
+        }
+    }
+
+    private void restartLeases(int group) {
+        long now = clock.nanoTime();
+        for (ServiceLeases service : table.services()) {
+            if (groupOf.applyAsInt(service.name()) == group) {
+                service.byInstanceId()
+                        .values()
+                        .forEach(slot -> slot.restartLeaseAfterOutage(PeerHeartbeatTracker.PEER_TIMEOUT_MS * 1_000_000, now));
+            }
+        }
+    }
+
+    void onLeadershipLost(int group) {
+        ledGroups.remove(group);
+    }
+
+    /// Nobody could beat for `awayNanos`: everybody gets a whole lease from now, and credit for the time away.
+    void restartAllLeases(long outageNanos) {
+        events.add(
+                () -> {
+                    long now = clock.nanoTime();
+                    for (ServiceLeases service : table.services()) {
+                        service.byInstanceId()
+                                .values()
+                                .forEach(slot -> slot.restartLeaseAfterOutage(outageNanos, now));
+                    }
+                });
+    }
+
+    /// `done` is told on the ticker's thread.
+    void resumeEvictions(ServiceName name, Runnable done) {
+        events.add(
+                () -> {
+                    for (ServiceLeases service : table.services()) {
+                        if (service.name().equals(name)) {
+                            decider.resumeEvictions(service, clock.nanoTime());
+                        }
+                    }
+                    done.run();
+                });
+    }
+
+    void tick(boolean protectionEnabled) {
+        for (Runnable event = events.poll(); event != null; event = events.poll()) {
+            event.run();
+        }
+        pendingEvictions.pollDue().stream()
+                .filter(end -> isLeader(ServiceName.of(end.key())))
+                .forEach(this::evictEnded);
+        decider.setEnabled(protectionEnabled);
+        List<ServiceLeases> services = new ArrayList<>();
+        for (ServiceLeases service : table.services()) {
+            if (isLeader(service.name())) {
+                services.add(service);
+            }
+        }
+        long now = clock.nanoTime();
+        EvictionDecider.Decision decision = decider.tick(now, services);
+        for (EvictionLogAggregator.Line line : logAggregator.tick(now, decision)) {
+            LOG.atLevel(line.warning() ? Level.WARN : Level.INFO).log(line.text());
+        }
+        decision.evictions().forEach(this::evict);
+        decision.probes().forEach(this::startProbe);
+        publishStatus(decision, now);
+    }
+
+    private void evict(LeaseSlot slot) {
+        evict.accept(
+                new Evict(slot.key(), slot.registration()),
+                outcome -> {
+                    switch (outcome) {
+                        case ChangeOutcome.Done _, ChangeOutcome.NotFound _ -> {}
+                        case ChangeOutcome.Rejected _, ChangeOutcome.Unknown _ -> {
+                            events.add(
+                                    () -> {
+                                        logAggregator.onEvictionFailed(outcome.toString());
+                                        slot.restartLease(clock.nanoTime());
+                                    });
+                        }
+                    }
+                });
+    }
+
+    private void startProbe(LeaseSlot slot) {
+        Consumer<InstanceProbe.ProbeResult> onResult = verdict -> events.add(() -> decider.onProbeResult(slot, verdict));
+        Optional<RegisteredInstance> instance = instances.apply(slot.key());
+        if (instance.isEmpty()) {
+            onResult.accept(InstanceProbe.ProbeResult.INCONCLUSIVE);
+            return;
+        }
+        RegisteredInstance found = instance.get();
+        RegisteredInstance.Endpoint endpoint = found.port().enabled() ? found.port() : found.securePort();
+        String host = found.ip().isEmpty() ? found.host() : found.ip();
+        if (host.isEmpty() || endpoint.number() == 0) {
+            onResult.accept(InstanceProbe.ProbeResult.INCONCLUSIVE);
+        } else {
+            probe.probe(host, endpoint.number(), slot.address(), onResult);
+        }
+    }
+
+    private void publishStatus(EvictionDecider.Decision decision, long now) {
+        Check.that(!decision.scopes().isEmpty(), "no scope over all");
+        List<ProtectionView.Scope> scopes = new ArrayList<>();
+        for (EvictionDecider.Scope scope : decision.scopes()) {
+            long sinceMs =
+                    scope.tripped() ? clock.wallMs() - (now - scope.trippedAt()) / 1_000_000 : 0;
+            scopes.add(
+                    new ProtectionView.Scope(
+                            scope.service().namespace(),
+                            scope.service().service(),
+                            scope.tripped(),
+                            scope.expected(),
+                            scope.missing(),
+                            sinceMs,
+                            scope.explanation()));
+        }
+        List<ProtectionView.Scope> elsewhere = List.of();
+        HeartbeatExchange currentExchange = exchange;
+        if (currentExchange != null) {
+            currentExchange.tick(
+                    decision.localCounts(),
+                    scopes.stream().filter(ProtectionView.Scope::tripped).limit(MAX_REPORTED_SCOPES).toList(),
+                    decision.hosts());
+            elsewhere = currentExchange.suspendedElsewhere();
+            decider.setSuspendedElsewhere(!elsewhere.isEmpty());
+        }
+        ProtectionView.Scope global = scopes.removeFirst();
+        for (ProtectionView.Scope scope : elsewhere) {
+            if (!scope.name().equals(global.name())) {
+                scopes.add(scope);
+            } else if (!global.tripped()) {
+                global = scope;
+            }
+        }
+        protection = new ProtectionView(decider.isEnabled(), global, List.copyOf(scopes));
+    }
+}

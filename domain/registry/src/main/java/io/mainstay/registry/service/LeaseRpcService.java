@@ -1,0 +1,110 @@
+package io.mainstay.registry.service;
+
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.platform.Clock;
+import io.mainstay.registry.api.LeaseView;
+import io.mainstay.registry.lease.LeaseSlot;
+import io.mainstay.registry.lease.LeaseTable;
+import io.mainstay.registry.relay.LeaseViewsCodec;
+import io.mainstay.registry.relay.ServiceNameCodec;
+import io.mainstay.registry.state.ServiceName;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+
+/// Asks the node that judges a service's leases what it knows, and answers for those that are judged here.
+final class LeaseRpcService {
+
+    private static final RpcMethod<ServiceName, List<LeaseView>> LEASES =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.REGISTRY_LEASES,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    new ServiceNameCodec(),
+                    new LeaseViewsCodec());
+
+    private static final RpcMethod<ServiceName, Boolean> RELEASE =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.REGISTRY_RELEASE,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    new ServiceNameCodec(),
+                    RpcMethod.ACK);
+
+    private final Clock clock;
+    private final LeaseTable table;
+    private final LeaseManager leaseManager;
+    private final PeerRpc rpc;
+    private final ToIntFunction<ServiceName> leaderOf;
+
+    /// @param leaderOf raft id of the node that judges a service, or -1
+    LeaseRpcService(
+            Clock clock,
+            LeaseTable table,
+            LeaseManager leaseManager,
+            PeerRpc rpc,
+            ToIntFunction<ServiceName> leaderOf) {
+        this.clock = clock;
+        this.table = table;
+        this.leaseManager = leaseManager;
+        this.rpc = rpc;
+        this.leaderOf = leaderOf;
+        rpc.serve(LEASES, (_, name, done) -> done.accept(localLeases(name)));
+        rpc.serve(
+                RELEASE,
+                (_, name, done) -> {
+                    // Else another node judges by now, and who asks tries again.
+                    if (leaseManager.isLeader(name)) {
+                        leaseManager.resumeEvictions(name, () -> done.accept(true));
+                    }
+                });
+    }
+
+    /// @param done told the leases in order of instance id; none if nobody answers
+    void fetchLeases(ServiceName name, Consumer<List<LeaseView>> done) {
+        if (leaseManager.isLeader(name)) {
+            done.accept(localLeases(name));
+        } else {
+            rpc.call(
+                    leaderOf.applyAsInt(name),
+                    LEASES,
+                    name,
+                    response -> done.accept(response.orElse(List.of())));
+        }
+    }
+
+    /// See [io.mainstay.registry.api.Registry#releaseProtection].
+    ///
+    /// @param done told whether it happened
+    void resumeEvictions(ServiceName name, Consumer<Boolean> done) {
+        if (leaseManager.isLeader(name)) {
+            leaseManager.resumeEvictions(name, () -> done.accept(true));
+        } else {
+            rpc.call(
+                    leaderOf.applyAsInt(name),
+                    RELEASE,
+                    name,
+                    response -> done.accept(response.isPresent()));
+        }
+    }
+
+    /// A service that is not led here has none to show.
+    private List<LeaseView> localLeases(ServiceName name) {
+        if (!leaseManager.isLeader(name)) {
+            return List.of();
+        }
+        long now = clock.nanoTime();
+        List<LeaseView> views = new ArrayList<>();
+        for (LeaseSlot slot : table.of(name)) {
+            views.add(
+                    new LeaseView(
+                            slot.key(),
+                            slot.ageMs(now),
+                            slot.remainingMs(now),
+                            slot.suspendReason(),
+                            slot.heartbeats()));
+        }
+        return views;
+    }
+}

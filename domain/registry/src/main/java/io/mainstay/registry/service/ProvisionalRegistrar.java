@@ -1,0 +1,234 @@
+package io.mainstay.registry.service;
+
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.platform.Clock;
+import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.registry.api.ChangeOutcome.Reason;
+import io.mainstay.registry.api.ChangeOutcome.Rejected;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.command.RegistryCommand.Register;
+import io.mainstay.registry.lease.LeaseSlot;
+import io.mainstay.registry.lease.LeaseTable;
+import io.mainstay.registry.state.AppliedChanges;
+import io.mainstay.registry.state.ServiceName;
+import io.mainstay.registry.state.InstanceTransitions;
+import io.mainstay.registry.view.ProvisionalInstanceOverlay;
+import io.mainstay.registry.view.RegistryViews;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Registrations while this node is cut off from the leader of their raft group: taken here, shown here, and brought into the log when there is a leader again. So is an
+/// instance that went on to beat here and that the others gave up meanwhile.
+///
+/// Streaming clients are left out: they find another node by themselves, and are told of nothing that is not in the log.
+final class ProvisionalRegistrar {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProvisionalRegistrar.class);
+    private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /// A beat that comes so soon after the end of an instance may have been on its way.
+    private static final long IN_FLIGHT_MARGIN_MS = 1_000;
+
+    private final Clock clock;
+    private final RegistryGroups groups;
+    private final IsolationDetector isolation;
+    private final LeaseTable table;
+    private final RegistryViews views;
+    private final Function<ServiceName, ServiceInstancesView> visibleView;
+    private final BiConsumer<Register, Consumer<ChangeOutcome>> submit;
+    private final Map<Integer, ProvisionalInstanceOverlay> byGroup = new ConcurrentHashMap<>();
+    private final Set<InstanceKey> pending = ConcurrentHashMap.newKeySet();
+    private long lastCheckAt;
+
+    /// @param present a service as this node shows it, also one that is not there
+    /// @param submit brings a registration into the log
+    ProvisionalRegistrar(
+            Clock clock,
+            RegistryGroups groups,
+            IsolationDetector isolation,
+            LeaseTable table,
+            RegistryViews views,
+            Function<ServiceName, ServiceInstancesView> visibleView,
+            BiConsumer<Register, Consumer<ChangeOutcome>> submit) {
+        this.clock = clock;
+        this.groups = groups;
+        this.isolation = isolation;
+        this.table = table;
+        this.views = views;
+        this.visibleView = visibleView;
+        this.submit = submit;
+        this.lastCheckAt = clock.nanoTime();
+    }
+
+    /// Between the log of a raft group and what this node shows of it.
+    ///
+    /// @param shown takes both together
+    AppliedChanges.Sink overlaySink(AppliedChanges.Sink downstream, int group) {
+        return byGroup.computeIfAbsent(
+                group, id -> new ProvisionalInstanceOverlay(downstream, visibleView, deletion -> isStillRenewing(id, deletion)));
+    }
+
+    private boolean isStillRenewing(int group, AppliedChanges.Entry deletion) {
+        InstanceKey key = deletion.instance().key();
+        long now = clock.nanoTime();
+        if (!isolation.isRecovering(group, now) || !isolation.allowsProvisional(key.namespace())) {
+            return false;
+        }
+        LeaseSlot slot = table.find(key);
+        if (slot == null || slot.isEvicting() || !slot.origin().holder().session().isEmpty()) {
+            return false;
+        }
+        long ageMs = slot.ageMs(now);
+        return ageMs < deletion.instance().lease().durationMs()
+                && groups.group(group).timeMs() - ageMs > deletion.atMs() + IN_FLIGHT_MARGIN_MS;
+    }
+
+    /// The service as the log has it, if this node shows more; else null.
+    @Nullable ServiceInstancesView committedView(ServiceName name) {
+        ProvisionalInstanceOverlay overlay = byGroup.get(groupOf(name));
+        return overlay == null ? null : overlay.committedView(name);
+    }
+
+    private int groupOf(ServiceName name) {
+        return groups.groupOf(name.namespace(), name.service());
+    }
+
+    /// False if the log is to have it, as ever. Otherwise `done` is told.
+    boolean register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+        InstanceKey key = registration.key();
+        int group = groupOf(ServiceName.of(key));
+        ProvisionalInstanceOverlay overlay = byGroup.get(group);
+        if (overlay == null || !origin.holder().session().isEmpty()) {
+            return false;
+        }
+        switch (isolation.decide(group, key, clock.nanoTime())) {
+            case PROPOSE -> {
+                return false;
+            }
+            case REDIRECT ->
+                    done.accept(
+                            unavailable(
+                                    "This node is cut off from the others: ask another one. Who comes again is taken provisionally."));
+            case ACCEPT_PROVISIONALLY -> accept(groups.group(group), overlay, registration, done);
+        }
+        return true;
+    }
+
+    private static Rejected unavailable(String reason) {
+        return new Rejected(Reason.UNAVAILABLE, reason);
+    }
+
+    private void accept(
+            RaftGroup group,
+            ProvisionalInstanceOverlay overlay,
+            InstanceRegistration registration,
+            Consumer<ChangeOutcome> done) {
+        InstanceKey key = registration.key();
+        group.execute(
+                () -> {
+                    RegisteredInstance before = views.instance(key).orElse(null);
+                    long timeMs = group.timeMs();
+                    overlay.put(
+                            InstanceTransitions.register(before, registration, overlay.nextOffset(), timeMs),
+                            timeMs);
+                    LOG.info(
+                            "{} is taken provisionally: raft group {} has no leader",
+                            key,
+                            group.name());
+                    done.accept(
+                            new ChangeOutcome.Done(visibleView.apply(ServiceName.of(key)).revision()));
+                },
+                () -> done.accept(unavailable("This node takes no registrations at the moment.")));
+    }
+
+    /// True if the instance was here only, and is no more; then `done` is told.
+    boolean cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
+        ServiceName name = ServiceName.of(key);
+        ProvisionalInstanceOverlay overlay = byGroup.get(groupOf(name));
+        if (overlay == null || !overlay.contains(key) || pending.contains(key)) {
+            return false;
+        }
+        ServiceInstancesView committed = overlay.committedView(name);
+        if (committed == null
+                || committed.instances().stream().anyMatch(instance -> instance.key().equals(key))) {
+            remove(groupOf(name), key, () -> {});
+            return false;
+        }
+        remove(groupOf(name), key, () -> done.accept(new ChangeOutcome.Done(committed.revision())));
+        return true;
+    }
+
+    private void remove(int id, InstanceKey key, Runnable callback) {
+        RaftGroup group = groups.group(id);
+        ProvisionalInstanceOverlay overlay = byGroup.get(id);
+        if (overlay != null) {
+            group.execute(
+                    () -> {
+                        overlay.remove(key, group.timeMs());
+                        callback.run();
+                    },
+                    callback);
+        }
+    }
+
+    /// Often; one thread.
+    void tick() {
+        long now = clock.nanoTime();
+        if (now - lastCheckAt < CHECK_INTERVAL_NANOS) {
+            return;
+        }
+        lastCheckAt = now;
+        Map<Integer, Integer> leaders = groups.reachableLeaders();
+        isolation.update(leaders, now);
+        byGroup.forEach(
+                (group, overlay) -> {
+                    for (RegisteredInstance instance : overlay.all()) {
+                        if (!isAlive(instance, now)) {
+                            remove(group, instance.key(), () -> {});
+                        } else if (leaders.getOrDefault(group, -1) >= 0) {
+                            propose(group, instance);
+                        }
+                    }
+                });
+    }
+
+    /// Nobody else judges these leases: it has twice its time.
+    private boolean isAlive(RegisteredInstance instance, long now) {
+        LeaseSlot slot = table.find(instance.key());
+        return slot != null && slot.ageMs(now) < 2L * instance.lease().durationMs();
+    }
+
+    private void propose(int group, RegisteredInstance instance) {
+        InstanceKey key = instance.key();
+        if (!pending.add(key)) {
+            return;
+        }
+        submit.accept(
+                new Register(InstanceRegistration.of(instance)),
+                outcome -> {
+                    pending.remove(key);
+                    boolean retry =
+                            outcome instanceof ChangeOutcome.Unknown
+                                    || outcome instanceof Rejected refused
+                                            && refused.reason() == Reason.UNAVAILABLE;
+                    if (!retry) {
+                        LOG.info("{} was taken provisionally; the registry has it now", key);
+                        remove(group, key, () -> {});
+                    }
+                });
+    }
+}

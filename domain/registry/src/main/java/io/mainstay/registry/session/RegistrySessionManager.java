@@ -1,0 +1,172 @@
+package io.mainstay.registry.session;
+
+import io.mainstay.platform.Clock;
+import io.mainstay.platform.Secrets;
+import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.registry.api.LeaseHolder;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.RenewOutcome;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/// All sessions of this node. Thread-safe. Owns no thread: [#tick] ends those whose client did not come back.
+public final class RegistrySessionManager {
+    private static final Logger LOG = LoggerFactory.getLogger(RegistrySessionManager.class);
+
+    /// Random bytes of an id and of a secret.
+    private static final int SECRET_BYTES = 18;
+
+    private final ServiceRegistry registry;
+    private final Evictor evictor;
+    private final Clock clock;
+    private final int maxSessions;
+    private final ConcurrentHashMap<String, RegistrySession> sessions = new ConcurrentHashMap<>();
+
+    /// Sessions in their grace: a tick looks at these only, as there may be tens of thousands of others. Changed under the session's lock.
+    private final Set<RegistrySession> disconnected = ConcurrentHashMap.newKeySet();
+
+    /// The session that an instance belongs to: the one that registered it last.
+    private final ConcurrentHashMap<InstanceKey, RegistrySession> holders = new ConcurrentHashMap<>();
+
+    /// Removes an instance that `ended` held, unless another one holds it by now or it was registered anew after the given registration.
+    @FunctionalInterface
+    public interface Evictor {
+        void evict(InstanceKey key, long registration, LeaseHolder ended);
+    }
+
+    /// @param maxSessions more are refused
+    public RegistrySessionManager(ServiceRegistry registry, Evictor evictor, Clock clock, int maxSessions) {
+        this.registry = registry;
+        this.evictor = evictor;
+        this.clock = clock;
+        this.maxSessions = maxSessions;
+    }
+
+    /// Opens a session; `null` if there are too many.
+    ///
+    /// @param clientId the client's own name for its process
+    /// @param owner user of the credentials, empty without users
+    public @Nullable RegistrySession open(
+            String clientId,
+            String namespace,
+            String owner,
+            RegistrySessionTerms terms,
+            RegistrySessionConnection connection) {
+        if (sessions.size() >= maxSessions) {
+            return null;
+        }
+        String id = Secrets.text(SECRET_BYTES);
+        RegistrySession session =
+                new RegistrySession(
+                        this,
+                        new LeaseHolder(LeaseHolder.NONE.node(), id),
+                        Secrets.text(SECRET_BYTES),
+                        clientId,
+                        namespace,
+                        owner,
+                        terms,
+                        connection);
+        sessions.put(id, session);
+        return session;
+    }
+
+    /// The session that a client comes back to, with its connection in the place of the broken one.
+    public Optional<RegistrySession> resume(
+            String id, String secret, String owner, String namespace, RegistrySessionConnection connection) {
+        return Optional.ofNullable(sessions.get(id))
+                .filter(
+                        session ->
+                                session.matchesSecret(secret)
+                                        && session.owner().equals(owner)
+                                        && session.namespace().equals(namespace)
+                                        && session.resume(connection));
+    }
+
+    /// Ends sessions whose grace is over.
+    public void tick() {
+        long now = clock.nanoTime();
+        for (RegistrySession session : disconnected) {
+            if (session.endIfGraceExpired(now)) {
+                LOG.info(
+                        "Client {} did not come back; its instances are evicted",
+                        session.clientId());
+            }
+        }
+    }
+
+    /// Sessions there are, those in their grace included.
+    public int count() {
+        return sessions.size();
+    }
+
+    long nanoTime() {
+        return clock.nanoTime();
+    }
+
+    void onDisconnected(RegistrySession session) {
+        disconnected.add(session);
+    }
+
+    void onResumed(RegistrySession session) {
+        disconnected.remove(session);
+    }
+
+    /// @param held what the session held when it ended
+    void onEnded(RegistrySession session, List<InstanceKey> existing) {
+        disconnected.remove(session);
+        sessions.remove(session.id());
+        for (InstanceKey key : existing) {
+            if (holders.remove(key, session)) {
+                registry.instance(key)
+                        .filter(instance -> instance.holder().equals(session.clientId()))
+                        .ifPresent(
+                                instance ->
+                                        evictor.evict(key, instance.registration(), session.holder()));
+            }
+        }
+    }
+
+    boolean isHeldBy(InstanceKey key, RegistrySession session) {
+        return holders.get(key) == session;
+    }
+
+    void assign(InstanceKey key, RegistrySession session) {
+        holders.put(key, session);
+    }
+
+    void unassign(InstanceKey key, RegistrySession session) {
+        holders.remove(key, session);
+    }
+
+    /// False if there is no lease any more.
+    boolean renew(InstanceKey key, ClientOrigin origin) {
+        return registry.renew(key, 0, origin) == RenewOutcome.RENEWED;
+    }
+
+    void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+        Optional<RegisteredInstance> existing = registry.instance(registration.key());
+        if (existing.isPresent()
+                && RegistrySession.isUnchanged(existing.get(), registration)
+                && renew(registration.key(), origin)) {
+            done.accept(new ChangeOutcome.Done(existing.get().revision()));
+        } else {
+            registry.register(registration, origin, done);
+        }
+    }
+
+    void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
+        registry.cancel(key, done);
+    }
+}

@@ -1,0 +1,84 @@
+package io.mainstay.registry.state;
+
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceInstancesView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+
+/// One service of a [RegistryMachine]: its instances in order of their ids, and the raft offset of its last change.
+///
+/// An array rather than a tree: each publish copies the whole list into a view, and copying an array of thousands costs microseconds.
+final class RegisteredService {
+    private final ArrayList<RegisteredInstance> instances = new ArrayList<>();
+    private final EnumMap<ServiceInstanceStatus, Integer> statusCounts =
+            new EnumMap<>(ServiceInstanceStatus.class);
+    long revision;
+
+    @Nullable RegisteredInstance find(String instanceId) {
+        int index = indexOf(instanceId);
+        return index < 0 ? null : instances.get(index);
+    }
+
+    void put(RegisteredInstance instance) {
+        int index = indexOf(instance.key().instanceId());
+        if (index < 0) {
+            instances.add(-index - 1, instance);
+        } else {
+            count(instances.set(index, instance), -1);
+        }
+        count(instance, 1);
+    }
+
+    void remove(String instanceId) {
+        int index = indexOf(instanceId);
+        if (index >= 0) {
+            count(instances.remove(index), -1);
+        }
+    }
+
+    private void count(RegisteredInstance instance, int sign) {
+        // Null takes the entry away.
+        statusCounts.merge(
+                instance.status(), sign, (sum, change) -> sum + change == 0 ? null : sum + change);
+    }
+
+    /// A copy of what there is now.
+    ServiceInstancesView view(ServiceName name) {
+        return new ServiceInstancesView(
+                name.namespace(),
+                name.service(),
+                revision,
+                List.copyOf(instances),
+                Collections.unmodifiableMap(new EnumMap<>(statusCounts)));
+    }
+
+    /// Read-only, and as it is now: it changes with this service.
+    List<RegisteredInstance> instances() {
+        return Collections.unmodifiableList(instances);
+    }
+
+    /// The place of an instance, or -(place to insert) - 1.
+    private int indexOf(String instanceId) {
+        int low = 0;
+        int high = instances.size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int order = instances.get(middle).key().instanceId().compareTo(instanceId);
+            if (order == 0) {
+                return middle;
+            }
+            if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return -low - 1;
+    }
+}

@@ -1,0 +1,143 @@
+package io.mainstay.registry.view;
+
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry.Subscription;
+import io.mainstay.registry.api.RegistryView;
+import io.mainstay.registry.api.RegistryView.Change;
+import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.state.AppliedChanges;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/// The present view of one namespace. Apply threads of several groups build the next one under a lock; readers take one volatile
+/// reference. A publish copies the map of the namespace's services and the lists of the changed ones, nothing else.
+final class NamespaceViewPublisher {
+    private final String namespace;
+    private final RecentChangeLog recent;
+    private final CopyOnWriteArrayList<ViewSubscription> subscriptions =
+            new CopyOnWriteArrayList<>();
+    // Written under the lock of this object.
+    private volatile RegistryView current;
+    private volatile boolean retired;
+
+    NamespaceViewPublisher(String namespace, long windowMs, long firstSequence) {
+        this.namespace = namespace;
+        this.recent = new RecentChangeLog(windowMs);
+        this.current = RegistryViews.empty(namespace, firstSequence);
+    }
+
+    RegistryView current() {
+        return current;
+    }
+
+    boolean isUsed() {
+        RegistryView view = current;
+        return !view.services().isEmpty() || !view.recent().isEmpty();
+    }
+
+    /// Ends this object if nothing is in the namespace and nobody watches it: what comes later needs a new one. False: it goes on.
+    synchronized boolean retireIfUnused() {
+        retired = !isUsed() && subscriptions.isEmpty();
+        return retired;
+    }
+
+    /// False if this object is retired; then nothing was done.
+    boolean apply(List<ServiceInstancesView> services, List<AppliedChanges.Entry> changes) {
+        if (!publish(services, changes)) {
+            return false;
+        }
+        notifySubscribers();
+        return true;
+    }
+
+    /// Forgets changes that left the window; a new view only if there were any.
+    void prune(long nowMs) {
+        synchronized (this) {
+            if (!recent.prune(nowMs)) {
+                return;
+            }
+            RegistryView old = current;
+            current =
+                    new RegistryView(
+                            namespace,
+                            old.sequence() + 1,
+                            old.services(),
+                            old.statusCounts(),
+                            recent.view());
+        }
+        notifySubscribers();
+    }
+
+    /// `null` if this object is retired.
+    @Nullable Subscription subscribe(Consumer<RegistryView> listener) {
+        ViewSubscription subscription =
+                new ViewSubscription(this::current, listener, subscriptions);
+        synchronized (this) {
+            if (retired) {
+                return null;
+            }
+            subscriptions.add(subscription);
+        }
+        subscription.onChanged();
+        return subscription;
+    }
+
+    private synchronized boolean publish(
+            List<ServiceInstancesView> changed, List<AppliedChanges.Entry> changes) {
+        if (retired) {
+            return false;
+        }
+        RegistryView old = current;
+        long sequence = old.sequence() + 1;
+        TreeMap<String, ServiceInstancesView> services = new TreeMap<>(old.services());
+        TreeMap<ServiceInstanceStatus, Integer> counts = new TreeMap<>(old.statusCounts());
+        for (ServiceInstancesView after : changed) {
+            ServiceInstancesView before =
+                    after.instances().isEmpty()
+                            ? services.remove(after.service())
+                            : services.put(after.service(), after);
+            if (before != null) {
+                count(counts, before, -1);
+            }
+            count(counts, after, 1);
+        }
+        for (AppliedChanges.Entry change : changes) {
+            recent.add(new Change(change.kind(), change.instance(), sequence, change.atMs()));
+        }
+        if (!changes.isEmpty()) {
+            recent.prune(changes.getLast().atMs());
+        }
+        current =
+                new RegistryView(
+                        namespace,
+                        sequence,
+                        Collections.unmodifiableSortedMap(services),
+                        Collections.unmodifiableSortedMap(counts),
+                        recent.view());
+        return true;
+    }
+
+    private static void count(
+            SortedMap<ServiceInstanceStatus, Integer> counts, ServiceInstancesView service, int sign) {
+        service.statusCounts()
+                .forEach(
+                        (status, count) ->
+                                counts.merge(
+                                        status,
+                                        sign * count,
+                                        (sum, more) -> sum + more == 0 ? null : sum + more));
+    }
+
+    private void notifySubscribers() {
+        for (ViewSubscription subscription : subscriptions) {
+            subscription.onChanged();
+        }
+    }
+}

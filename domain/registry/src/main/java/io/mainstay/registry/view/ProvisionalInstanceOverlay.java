@@ -1,0 +1,236 @@
+package io.mainstay.registry.view;
+
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.RegistryView.Kind;
+import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.state.AppliedChanges;
+import io.mainstay.registry.state.ServiceName;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// What this node shows of one raft group beside its log: instances that are here while nobody leads the group, and are in the log only later.
+///
+/// | what happens | what is shown |
+/// |---|---|
+/// | an instance [is taken][#take] | it, in place of the log's if there is one |
+/// | the log has it as new as that, or newer | the log's |
+/// | the log lost one that [beats on][#ProvisionalInstances] | it, as it was |
+/// | it [leaves][#leave] | what the log has |
+///
+/// Changes belong to the group's apply thread; any thread may read.
+public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
+
+    private final AppliedChanges.Sink downstream;
+    private final Function<ServiceName, ServiceInstancesView> visibleView;
+    private final Predicate<AppliedChanges.Entry> isStillRenewing;
+    private final Map<ServiceName, OverlaidService> services = new ConcurrentHashMap<>();
+    private long lastOffset;
+
+    /// A service with instances that are not in the log.
+    ///
+    /// @param logged as the log has it
+    /// @param instances by id
+    private record OverlaidService(ServiceInstancesView committed, SortedMap<String, RegisteredInstance> instances) {
+
+        OverlaidService committed(ServiceInstancesView newer) {
+            return new OverlaidService(newer, instances);
+        }
+
+        OverlaidService with(RegisteredInstance instance) {
+            TreeMap<String, RegisteredInstance> all = new TreeMap<>(instances);
+            all.put(instance.key().instanceId(), instance);
+            return new OverlaidService(committed, all);
+        }
+
+        OverlaidService without(String id) {
+            TreeMap<String, RegisteredInstance> all = new TreeMap<>(instances);
+            all.remove(id);
+            return new OverlaidService(committed, all);
+        }
+
+        /// Both together.
+        ServiceInstancesView view() {
+            if (instances.isEmpty()) {
+                return committed;
+            }
+            TreeMap<String, RegisteredInstance> all = new TreeMap<>();
+            committed.instances().forEach(each -> all.put(each.key().instanceId(), each));
+            all.putAll(instances);
+            EnumMap<ServiceInstanceStatus, Integer> counts = new EnumMap<>(ServiceInstanceStatus.class);
+            all.values().forEach(each -> counts.merge(each.status(), 1, Integer::sum));
+            return new ServiceInstancesView(
+                    committed.namespace(),
+                    committed.service(),
+                    committed.revision(),
+                    List.copyOf(all.values()),
+                    Collections.unmodifiableMap(counts));
+        }
+
+        @Nullable RegisteredInstance findCommitted(String id) {
+            return committed.instances().stream()
+                    .filter(each -> each.key().instanceId().equals(id))
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    /// @param shown what readers of this node see
+    /// @param present a service as it is shown, also one that is not there
+    /// @param beatsOn whether the instance that this entry of the log deletes is heard here since then
+    public ProvisionalInstanceOverlay(
+            AppliedChanges.Sink downstream,
+            Function<ServiceName, ServiceInstancesView> visibleView,
+            Predicate<AppliedChanges.Entry> isStillRenewing) {
+        this.downstream = downstream;
+        this.visibleView = visibleView;
+        this.isStillRenewing = isStillRenewing;
+    }
+
+    /// In place of the raft offset of a registration. None comes twice.
+    public long nextOffset() {
+        return --lastOffset;
+    }
+
+    /// All of them. Any thread.
+    public List<RegisteredInstance> all() {
+        if (services.isEmpty()) {
+            return List.of();
+        }
+        List<RegisteredInstance> all = new ArrayList<>();
+        services.values().forEach(service -> all.addAll(service.instances.values()));
+        return all;
+    }
+
+    /// Any thread.
+    public boolean contains(InstanceKey key) {
+        OverlaidService service = services.get(ServiceName.of(key));
+        return service != null && service.instances.containsKey(key.instanceId());
+    }
+
+    /// The service as the log has it, if this node shows more; else null. Any thread.
+    public @Nullable ServiceInstancesView committedView(ServiceName name) {
+        OverlaidService service = services.get(name);
+        return service == null ? null : service.committed;
+    }
+
+    /// Shows an instance that is not in the log, or not like this.
+    public void put(RegisteredInstance instance, long atMs) {
+        ServiceName name = ServiceName.of(instance.key());
+        OverlaidService before = services.get(name);
+        if (before == null) {
+            before = new OverlaidService(visibleView.apply(name), Collections.emptySortedMap());
+        }
+        String id = instance.key().instanceId();
+        boolean isNew = !before.instances.containsKey(id) && before.findCommitted(id) == null;
+        OverlaidService after = before.with(instance);
+        services.put(name, after);
+        publish(after, isNew ? Kind.ADDED : Kind.MODIFIED, instance, atMs);
+    }
+
+    /// From here on the log alone says what there is of this instance.
+    public void remove(InstanceKey key, long atMs) {
+        ServiceName name = ServiceName.of(key);
+        OverlaidService before = services.get(name);
+        RegisteredInstance instance = before == null ? null : before.instances.get(key.instanceId());
+        if (before == null || instance == null) {
+            return;
+        }
+        OverlaidService after = before.without(key.instanceId());
+        store(name, after);
+        RegisteredInstance committedInstance = after.findCommitted(key.instanceId());
+        publish(
+                after,
+                committedInstance == null ? Kind.DELETED : Kind.MODIFIED,
+                committedInstance == null ? instance : committedInstance,
+                atMs);
+    }
+
+    private void store(ServiceName name, OverlaidService service) {
+        if (service.instances.isEmpty()) {
+            services.remove(name);
+        } else {
+            services.put(name, service);
+        }
+    }
+
+    private void publish(OverlaidService service, Kind kind, RegisteredInstance instance, long atMs) {
+        downstream.applied(
+                new AppliedChanges(
+                        List.of(service.view()),
+                        List.of(new AppliedChanges.Entry(kind, instance, atMs))));
+    }
+
+    @Override
+    public void applied(AppliedChanges committedChanges) {
+        List<AppliedChanges.Entry> changes = new ArrayList<>(committedChanges.changes().size());
+        for (AppliedChanges.Entry change : committedChanges.changes()) {
+            if (!isSuperseded(change) && !retainIfRenewing(change)) {
+                changes.add(change);
+            }
+        }
+        if (services.isEmpty()) {
+            downstream.applied(changes.size() == committedChanges.changes().size() ? committedChanges : with(committedChanges, changes));
+            return;
+        }
+        List<ServiceInstancesView> views = new ArrayList<>(committedChanges.services().size());
+        for (ServiceInstancesView view : committedChanges.services()) {
+            ServiceName name = new ServiceName(view.namespace(), view.service());
+            OverlaidService service = services.get(name);
+            if (service == null) {
+                views.add(view);
+            } else {
+                OverlaidService updated = service.committed(view);
+                store(name, updated);
+                views.add(updated.view());
+            }
+        }
+        downstream.applied(new AppliedChanges(views, changes));
+    }
+
+    private static AppliedChanges with(AppliedChanges committedChanges, List<AppliedChanges.Entry> changes) {
+        return new AppliedChanges(committedChanges.services(), changes);
+    }
+
+    /// Whether this node shows something newer of the instance. If not, the log's counts from here on.
+    private boolean isSuperseded(AppliedChanges.Entry change) {
+        InstanceKey key = change.instance().key();
+        OverlaidService service = services.get(ServiceName.of(key));
+        RegisteredInstance provisional = service == null ? null : service.instances.get(key.instanceId());
+        if (service == null || provisional == null) {
+            return false;
+        }
+        if (change.kind() == Kind.DELETED
+                || change.instance().ownerStampMs() < provisional.ownerStampMs()) {
+            return true;
+        }
+        // Kept, even if nothing is left of it, until the view of the service comes.
+        services.put(ServiceName.of(key), service.without(key.instanceId()));
+        return false;
+    }
+
+    private boolean retainIfRenewing(AppliedChanges.Entry change) {
+        if (change.kind() != Kind.DELETED || !isStillRenewing.test(change)) {
+            return false;
+        }
+        ServiceName name = ServiceName.of(change.instance().key());
+        OverlaidService service = services.get(name);
+        services.put(
+                name,
+                (service == null ? new OverlaidService(visibleView.apply(name), Collections.emptySortedMap()) : service)
+                        .with(change.instance()));
+        return true;
+    }
+}

@@ -1,0 +1,72 @@
+package io.mainstay.registry.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// The rule on counts and times alone. Its histories are in [LeaseDeciderTest].
+class HostFailureDetectorTest {
+
+    private static final long MISSED = 1_000;
+
+    private static HostLiveness unresponsive(int host) {
+        return new HostLiveness("dark" + host, 12, MISSED, true, MISSED - 100);
+    }
+
+    private static HostLiveness responsive(int host, long at) {
+        return new HostLiveness("heard" + host, 0, Long.MIN_VALUE, at < MISSED, at);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 0", "1, 2, 1", "1, 30, 1", "2, 5, 0", "2, 12, 2", "3, 12, 0", "5, 5, 0"})
+    void fewHostsAreDeadIfTwoOthersSentHeartbeatsSince(int unresponsiveHosts, int responsiveHosts, int dead) {
+        List<HostLiveness> hosts = new ArrayList<>();
+        for (int i = 0; i < unresponsiveHosts; i++) {
+            hosts.add(unresponsive(i));
+        }
+        for (int i = 0; i < responsiveHosts; i++) {
+            hosts.add(responsive(i, MISSED + 1 + i));
+        }
+        assertThat(HostFailureDetector.findDeadHosts(hosts, 0.15)).hasSize(dead);
+    }
+
+    /// They may have been heard just before the network failed.
+    @Test
+    void hostWithOnlyEarlierHeartbeatsIsNoWitness() {
+        assertThat(
+                        HostFailureDetector.findDeadHosts(
+                                List.of(unresponsive(0), responsive(0, MISSED - 1), responsive(1, MISSED + 1)), 0.15))
+                .isEmpty();
+    }
+
+    /// Processes that die together on a host where others go on.
+    @Test
+    void partialFailureOfOneHostIsDetected() {
+        HostLiveness part = new HostLiveness("part", 5, MISSED, true, MISSED + 500);
+        List<HostLiveness> others = List.of(part, responsive(0, MISSED + 1), responsive(1, MISSED + 1));
+        assertThat(HostFailureDetector.findDeadHosts(others, 0.15)).containsExactly("part");
+    }
+
+    /// One process crashed earlier, alone on its host, and its lease is long: whether that has ended or not says nothing of the machine that dies now.
+    @ParameterizedTest
+    @CsvSource({"0, dark0", "1, dark0 crashed"})
+    void hostLostEarlierIsNotSuspect(int missing, String dead) {
+        HostLiveness crashed = new HostLiveness("crashed", missing, MISSED - 200, true, MISSED - 300);
+        List<HostLiveness> hosts =
+                List.of(crashed, unresponsive(0), responsive(0, MISSED + 1), responsive(1, MISSED + 1));
+        assertThat(HostFailureDetector.findDeadHosts(hosts, 0.15)).containsExactlyInAnyOrder(dead.split(" "));
+    }
+
+    /// They may have lost their way to us at the same moment, whichever lease ends first.
+    @Test
+    void hostThatStoppedAtSameTimeIsSuspect() {
+        HostLiveness slow = new HostLiveness("slow", 0, MISSED + 900, true, MISSED - 500);
+        List<HostLiveness> hosts = List.of(slow, unresponsive(0), responsive(0, MISSED + 1), responsive(1, MISSED + 1));
+        assertThat(HostFailureDetector.findDeadHosts(hosts, 0.15)).isEmpty();
+    }
+}

@@ -1,0 +1,52 @@
+package io.mainstay.registry.service;
+
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.RpcTransport;
+import io.mainstay.registry.relay.HeartbeatBatch;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/// The link of a node that says something else of leases than it should.
+///
+/// @param spoken makes of a word what is sent
+record BatchTamperingTransport(RpcTransport delegate, UnaryOperator<HeartbeatBatch> tamperer) implements RpcTransport {
+
+    @Override
+    public int self() {
+        return delegate.self();
+    }
+
+    @Override
+    public Set<Integer> others() {
+        return delegate.others();
+    }
+
+    @Override
+    public CompletionStage<ByteBuffer> call(int node, ByteBuffer request, Duration timeout) {
+        int number = request.getInt(request.position());
+        return delegate.call(
+                node,
+                number == RpcMethod.Numbers.REGISTRY_HEARTBEATS ? tamper(request) : request,
+                timeout);
+    }
+
+    private ByteBuffer tamper(ByteBuffer request) {
+        ByteBuffer original = request.duplicate();
+        int number = original.getInt();
+        var codec = HeartbeatExchange.HEARTBEAT_BATCH.requestCodec();
+        ByteBuffer batch = codec.write(tamperer.apply(codec.read(original.slice())));
+        return ByteBuffer.allocate(Integer.BYTES + batch.remaining())
+                .putInt(number)
+                .put(batch)
+                .flip();
+    }
+
+    @Override
+    public void serve(Handler handler) {
+        delegate.serve(handler);
+    }
+}
