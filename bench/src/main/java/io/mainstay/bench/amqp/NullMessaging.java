@@ -1,7 +1,7 @@
 package io.mainstay.bench.amqp;
 
 import io.mainstay.kernel.cluster.SlotMap;
-import io.mainstay.messaging.api.Clients;
+import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.MessageCounts;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueSession;
@@ -11,11 +11,11 @@ import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
-import io.mainstay.messaging.api.Traffic;
+import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
-import io.mainstay.messaging.topology.command.TopologyCommand.Make;
+import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -28,12 +28,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /// Messaging that keeps nothing: the topology's machine without a log, and a [NullQueue] for each queue.
-final class NullMessaging implements Messaging, Topology, Clients {
+final class NullMessaging implements Messaging, Topology, ClientConnections {
 
     private final SlotMap slots = new SlotMap(1);
     private final TopologyMachine machine = new TopologyMachine(() -> slots);
     private final Map<Long, NullQueue> queues = new ConcurrentHashMap<>();
-    private final Traffic traffic = new Traffic();
+    private final TrafficCounters traffic = new TrafficCounters();
     private long offset;
 
     NullMessaging() {
@@ -64,36 +64,36 @@ final class NullMessaging implements Messaging, Topology, Clients {
 
     @Override
     public CompletableFuture<TopologyOutcome> change(TopologyChange change) {
-        return CompletableFuture.completedFuture(apply(new Make(1, change)));
+        return CompletableFuture.completedFuture(apply(new ApplyChange(1, change)));
     }
 
     @Override
-    public CompletableFuture<Void> latest() {
+    public CompletableFuture<Void> awaitLatest() {
         return CompletableFuture.completedFuture(null);
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> connectionClosed(String owner) {
+    public CompletableFuture<TopologyOutcome> onConnectionClosed(String owner) {
         return CompletableFuture.completedFuture(apply(new ConnectionClosed(owner)));
     }
 
     @Override
-    public Traffic traffic() {
+    public TrafficCounters traffic() {
         return traffic;
     }
 
     @Override
-    public Clients clients() {
+    public ClientConnections clients() {
         return this;
     }
 
     @Override
-    public void opened(ClientConnection connection) {
+    public void onOpened(ClientConnection connection) {
         // Nobody asks.
     }
 
     @Override
-    public void closed(ClientConnection connection) {
+    public void onClosed(ClientConnection connection) {
         // Nobody asks.
     }
 
@@ -108,7 +108,7 @@ final class NullMessaging implements Messaging, Topology, Clients {
     }
 
     @Override
-    public QueueSession open(Executor executor, String name) {
+    public QueueSession openSession(Executor executor, String name) {
         return new NullSession(this, executor);
     }
 
@@ -118,7 +118,7 @@ final class NullMessaging implements Messaging, Topology, Clients {
     }
 
     @Override
-    public boolean isUp(QueueView queue) {
+    public boolean isAvailable(QueueView queue) {
         return true;
     }
 

@@ -55,7 +55,7 @@ final class NullQueue {
         NullConsumer consumer = new NullConsumer(spec, listener, loop);
         loop.execute(
                 () -> {
-                    listener.subscribed(consumer);
+                    listener.onSubscribed(consumer);
                     consumers.add(consumer);
                     consumer.give();
                 });
@@ -89,22 +89,22 @@ final class NullQueue {
             DeliveryWindow window = spec.window();
             while (spec.prefetch() == 0 || delivered - settled < spec.prefetch()) {
                 StoredMessage next = peek();
-                if (next == null || window != null && !window.tryTake(next.bodyBytes())) {
+                if (next == null || window != null && !window.tryAcquire(next.bodyBytes())) {
                     break;
                 }
                 StoredMessage taken = poll();
                 if (taken == null) {
                     if (window != null) {
-                        window.giveBack(next.bodyBytes());
+                        window.release(next.bodyBytes());
                     }
                     break;
                 }
-                listener.delivered(this, new Delivery(delivered++, false, 0, taken));
+                listener.onDelivery(this, new Delivery(delivered++, false, 0, taken));
                 settled += spec.autoAck() ? 1 : 0;
                 any = true;
             }
             if (any) {
-                listener.deliveredAll();
+                listener.onDeliveryBatchEnd();
             }
         }
 
@@ -139,12 +139,12 @@ final class NullQueue {
         }
 
         @Override
-        public void windowOpened() {
+        public void onWindowOpened() {
             wake();
         }
 
         @Override
-        public void takeTurn(Runnable then) {
+        public void claimWindowCredit(Runnable then) {
             wake();
             loop.execute(then);
         }

@@ -8,7 +8,7 @@ import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
-import io.mainstay.messaging.api.TopologyOutcome.Refused;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.message.StoredMessage;
 
 import java.nio.ByteBuffer;
@@ -46,7 +46,7 @@ final class NullSession implements QueueSession {
                 ByteBuffer.allocate(
                         StoredMessage.bytes(
                                 exchange, key, properties.remaining(), message.bodyBytes()));
-        StoredMessage.writeHead(copy, exchange, key, properties);
+        StoredMessage.writePrefix(copy, exchange, key, properties);
         message.copyBody(copy);
         StoredMessage stored = new StoredMessage(copy.flip());
         for (QueueView target : targets) {
@@ -64,18 +64,18 @@ final class NullSession implements QueueSession {
                     () ->
                             now.forEach(
                                     one ->
-                                            one.listener.published(
+                                            one.listener.onPublishOutcome(
                                                     one.sequence, PublishOutcome.CONFIRMED)));
         }
     }
 
     @Override
-    public long bytesUnderWay() {
+    public long pendingBytes() {
         return 0;
     }
 
     @Override
-    public boolean heldBack() {
+    public boolean isThrottled() {
         return false;
     }
 
@@ -95,7 +95,7 @@ final class NullSession implements QueueSession {
     }
 
     @Override
-    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Refused> failed) {
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
         loop.execute(() -> done.accept(QueueStats.NONE));
     }
 
@@ -105,7 +105,7 @@ final class NullSession implements QueueSession {
     }
 
     @Override
-    public void settleGot(QueueView queue, long[] sequences, Settlement settlement) {
+    public void settleFetched(QueueView queue, long[] sequences, Settlement settlement) {
         // Nothing was got.
     }
 
@@ -115,7 +115,7 @@ final class NullSession implements QueueSession {
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<Refused> failed) {
+            Consumer<Rejected> failed) {
         loop.execute(() -> done.accept(List.of()));
     }
 

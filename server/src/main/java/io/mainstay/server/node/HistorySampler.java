@@ -7,10 +7,10 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalStats;
-import io.mainstay.messaging.api.Clients;
+import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.MessageCounts;
 import io.mainstay.messaging.api.Messaging;
-import io.mainstay.messaging.api.Traffic;
+import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
@@ -45,8 +45,8 @@ final class HistorySampler implements AutoCloseable {
     private final Journal journal;
     private final ServiceRegistry registry;
     private final MessagingTotals messages;
-    private final Clients clients;
-    private final Traffic traffic;
+    private final ClientConnections clients;
+    private final TrafficCounters traffic;
     private final ResourceAlarm alarm;
     private final RegistryEvents changes;
     private final @Nullable OperatingSystemMXBean system =
@@ -87,10 +87,10 @@ final class HistorySampler implements AutoCloseable {
                         registry, lost, text -> history.happened(Event.Kind.REGISTRY, text));
         this.protection =
                 new ProtectionEvents(text -> history.happened(Event.Kind.PROTECTION, text));
-        this.last = counted(messages.now());
+        this.last = counted(messages.compute());
         this.step = platform.clock().wallMs() / History.STEP_MS;
         history.began(VersionCommand.version());
-        alarm.listen(this::alarmChanged);
+        alarm.addListener(this::alarmChanged);
         this.looking = platform.threads().every("mainstay-history", LOOK, this::look);
     }
 
@@ -100,7 +100,7 @@ final class HistorySampler implements AutoCloseable {
     }
 
     private void alarmChanged() {
-        String reason = alarm.now();
+        String reason = alarm.activeReason();
         history.happened(
                 Event.Kind.ALARM,
                 reason.isEmpty() ? "Publishers go on" : "Publishers are blocked: " + reason);
@@ -150,11 +150,11 @@ final class HistorySampler implements AutoCloseable {
         protection.look(platform.clock().wallMs(), now);
     }
 
-    private Counted counted(MessagingTotals.Now now) {
+    private Counted counted(MessagingTotals.Totals now) {
         return new Counted(
                 platform.clock().nanoTime(),
                 now.counts(),
-                traffic.of(Traffic.Count.RECEIVED),
+                traffic.get(TrafficCounters.Counter.RECEIVED),
                 registry.totals(),
                 journal.stats(),
                 system == null ? 0 : system.getProcessCpuTime());
@@ -163,7 +163,7 @@ final class HistorySampler implements AutoCloseable {
     private void sample() {
         double[] values = new double[Series.values().length];
         Arrays.fill(values, Double.NaN);
-        MessagingTotals.Now now = messages.now();
+        MessagingTotals.Totals now = messages.compute();
         Counted before = last;
         Counted after = counted(now);
         last = after;

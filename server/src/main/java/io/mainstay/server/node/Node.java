@@ -18,7 +18,7 @@ import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.messaging.api.MessageTraces;
+import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingTotals;
@@ -71,7 +71,7 @@ public final class Node implements StartedNode {
             Tracing tracing = node.tracing(config);
             NodeServices services = new NodeServices();
             if (tracing != null) {
-                services.register(MessageTraces.class, tracing.messages());
+                services.register(MessageSpanFactory.class, tracing.messages());
             }
             Core core = Core.open(config, services, watch);
             node.parts.add(core);

@@ -42,7 +42,7 @@ final class ResourceAlarm implements PublishAlarm, AutoCloseable {
     }
 
     private void look() {
-        boolean before = blocked();
+        boolean before = isBlocked();
         boolean disk = diskFull.getAsBoolean();
         if (disk != diskLow) {
             LOG.warn(disk ? "The disk is low" : "The disk is no longer low");
@@ -54,7 +54,7 @@ final class ResourceAlarm implements PublishAlarm, AutoCloseable {
             LOG.warn("Memory is {}low: {}", low ? "" : "no longer ", memory.shown());
             memoryLow = low;
         }
-        if (blocked() != before) {
+        if (isBlocked() != before) {
             LOG.warn(before ? "Publishers go on" : "Publishers are blocked: {}", reason());
             listeners.forEach(Runnable::run);
         }
@@ -69,7 +69,7 @@ final class ResourceAlarm implements PublishAlarm, AutoCloseable {
     }
 
     @Override
-    public boolean blocked() {
+    public boolean isBlocked() {
         return diskLow || quorumDiskLow || memoryLow;
     }
 
@@ -83,7 +83,7 @@ final class ResourceAlarm implements PublishAlarm, AutoCloseable {
     }
 
     @Override
-    public void listen(Runnable changed) {
+    public void addListener(Runnable changed) {
         listeners.add(changed);
     }
 

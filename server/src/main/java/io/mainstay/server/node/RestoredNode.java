@@ -45,7 +45,7 @@ public final class RestoredNode {
 
     /// Whoever leads queues of several nodes first waits for what the others say of them: only then there are figures.
     private static void awaitQueues(MessagingTotals totals) throws IOException {
-        for (int look = 0; look < MOST_LOOKS && isSilent(totals.now()); look++) {
+        for (int look = 0; look < MOST_LOOKS && isSilent(totals.compute()); look++) {
             try {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MS);
             } catch (InterruptedException e) {
@@ -55,7 +55,7 @@ public final class RestoredNode {
         }
     }
 
-    private static boolean isSilent(MessagingTotals.Now now) {
+    private static boolean isSilent(MessagingTotals.Totals now) {
         return now.queues() > 0 && now.ready() == 0;
     }
 
@@ -67,7 +67,7 @@ public final class RestoredNode {
             NodeServices services = core.services();
             ServiceRegistry registry = services.get(ServiceRegistry.class);
             List<RegistryView> views = registry.namespaces().stream().map(registry::view).toList();
-            MessagingTotals.Now messaging = services.get(MessagingTotals.class).now();
+            MessagingTotals.Totals messaging = services.get(MessagingTotals.class).compute();
             Transactions transactions = services.get(Transactions.class);
             return new Contents(
                     core.groups().clusterId(),

@@ -2,11 +2,11 @@ package io.mainstay.server.trace;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.MessageSpan;
-import io.mainstay.messaging.api.MessageTraces;
+import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.FieldTableException;
-import io.mainstay.messaging.message.HeaderText;
+import io.mainstay.messaging.message.HeaderScanner;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.StoredMessage;
 import io.opentelemetry.api.common.AttributeKey;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /// Spans of messages, named by OpenTelemetry's conventions for messaging. They say nothing of brokers: here the node is who receives a publish (kind CONSUMER) and
 /// sends a delivery (kind PRODUCER), as other brokers that trace themselves have it.
-final class MessageSpans implements MessageTraces {
+final class MessageSpans implements MessageSpanFactory {
 
     private static final AttributeKey<String> SYSTEM = AttributeKey.stringKey("messaging.system");
     private static final AttributeKey<String> OPERATION =
@@ -63,7 +63,7 @@ final class MessageSpans implements MessageTraces {
     }
 
     @Override
-    public @Nullable MessageSpan publish(String vhost, OutgoingMessage message) {
+    public @Nullable MessageSpan startPublish(String vhost, OutgoingMessage message) {
         ByteBuffer properties = message.properties();
         Context parent = source.parent(properties, Headers.GETTER);
         if (parent == null) {
@@ -83,7 +83,7 @@ final class MessageSpans implements MessageTraces {
     }
 
     @Override
-    public @Nullable MessageSpan deliver(
+    public @Nullable MessageSpan startDelivery(
             QueueView queue, Delivery delivery, String method, long tag) {
         SpanBuilder span = ofQueue(method, "send", SpanKind.PRODUCER, queue, delivery.message());
         if (span == null) {
@@ -95,7 +95,7 @@ final class MessageSpans implements MessageTraces {
     }
 
     @Override
-    public @Nullable MessageSpan die(QueueView queue, StoredMessage message, String reason) {
+    public @Nullable MessageSpan startDeadLetter(QueueView queue, StoredMessage message, String reason) {
         SpanBuilder span = ofQueue("dead-letter", "send", SpanKind.INTERNAL, queue, message);
         if (span == null) {
             return null;
@@ -188,7 +188,7 @@ final class MessageSpans implements MessageTraces {
             if (properties == null) {
                 return null;
             }
-            return HeaderText.of(
+            return HeaderScanner.findString(
                     properties,
                     name.equals("traceparent")
                             ? PARENT

@@ -17,13 +17,13 @@ record OpenMessageSpan(Span span, @Nullable String deadLetterExchange) implement
     static final AttributeKey<String> ERROR_TYPE = AttributeKey.stringKey("error.type");
 
     @Override
-    public void routed(int queues) {
+    public void recordQueueCount(int queues) {
         span.setAttribute(QUEUES, (long) queues);
     }
 
     @Override
     public void end(Outcome outcome) {
-        span.setAttribute(OUTCOME, outcome.word());
+        span.setAttribute(OUTCOME, outcome.label());
         if (outcome == Outcome.REJECTED && deadLetterExchange != null) {
             span.setAttribute(MessageSpans.DEAD_LETTER_EXCHANGE, deadLetterExchange);
         }

@@ -1,6 +1,6 @@
 package io.mainstay.server.trace;
 
-import io.mainstay.messaging.api.MessageTraces;
+import io.mainstay.messaging.api.MessageSpanFactory;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.opentelemetry.sdk.common.export.RetryPolicy;
@@ -108,7 +108,7 @@ public final class Tracing implements AutoCloseable {
         return path.equals("/") ? endpoint + "v1/traces" : endpoint;
     }
 
-    public MessageTraces messages() {
+    public MessageSpanFactory messages() {
         return new MessageSpans(source);
     }
 

@@ -21,11 +21,11 @@ final class PayloadCommands {
         ByteBuffer rest = Sample.bytes(ValueGenerator.MESSAGE);
         switch (command) {
             case QueueCommand.Publish c ->
-                    QueueCommandCodec.publishHead(
+                    QueueCommandCodec.writePublishHeader(
                             out, c.ttlMs(), c.bodyBytes(), c.targets(), c.targets().length / 2);
-            case QueueCommand.Chunk c -> QueueCommandCodec.chunkHead(out, c.part(), c.upload());
+            case QueueCommand.Chunk c -> QueueCommandCodec.writeChunkHeader(out, c.part(), c.upload());
             case QueueCommand.PublishChunked c ->
-                    QueueCommandCodec.chunkedHead(
+                    QueueCommandCodec.writeChunkedHeader(
                             out,
                             c.part(),
                             c.upload(),
@@ -35,12 +35,12 @@ final class PayloadCommands {
                             c.targets(),
                             c.targets().length / 2);
             case QueueCommand.Once c -> {
-                QueueCommandCodec.onceHead(
+                QueueCommandCodec.writeOnceHeader(
                         out, c.publisher().getBytes(StandardCharsets.UTF_8), c.sequence());
                 rest = encode(c.publish());
             }
             case QueueCommand.Held c -> {
-                QueueCommandCodec.heldHead(out, c.process(), c.transaction());
+                QueueCommandCodec.writeHeldHeader(out, c.process(), c.transaction());
                 rest = encode(c.command());
             }
             default -> rest = QueueCommandCodec.encode(command);

@@ -146,7 +146,7 @@ class AlarmsTest {
     void listenersHearWhenPublishersAreBlockedAndWhenTheyGoOn() {
         ResourceAlarm alarm = new ResourceAlarm(() -> diskFull, () -> false, alarm(80), threads);
         List<String> heard = new ArrayList<>();
-        alarm.listen(() -> heard.add(alarm.blocked() ? alarm.reason() : "go on"));
+        alarm.addListener(() -> heard.add(alarm.isBlocked() ? alarm.reason() : "go on"));
         threads.work.run();
         memory.live = 900;
         threads.work.run();

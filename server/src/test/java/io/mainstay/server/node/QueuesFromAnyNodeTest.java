@@ -6,7 +6,7 @@ import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.messaging.api.ComposedMessage;
-import io.mainstay.messaging.api.FarReplies;
+import io.mainstay.messaging.api.DirectReplyForwarder;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
@@ -90,7 +90,7 @@ class QueuesFromAnyNodeTest {
     }
 
     private QueueSession session(Core at) {
-        return at.services().get(Messaging.class).open(eventLoop, "test");
+        return at.services().get(Messaging.class).openSession(eventLoop, "test");
     }
 
     private PublishOutcome publish(QueueSession session, QueueView queue, int number)
@@ -114,34 +114,34 @@ class QueuesFromAnyNodeTest {
 
     private int take(QueueSession session, QueueView queue) throws Exception {
         GetOutcome got = asked(told -> session.get(queue, true, told));
-        assertThat(got).isInstanceOf(GetOutcome.Got.class);
-        return ((GetOutcome.Got) got).delivery().message().body().get();
+        assertThat(got).isInstanceOf(GetOutcome.Fetched.class);
+        return ((GetOutcome.Fetched) got).delivery().message().body().get();
     }
 
     /// Direct ones, which have no queue: small, and larger than what nodes ask each other at once.
     private void repliesReachOtherNodes(Core from, Core to) throws Exception {
         BlockingQueue<StoredMessage> came = new LinkedBlockingQueue<>();
-        FarReplies there = to.services().get(Messaging.class).replies();
-        there.serve(
-                new FarReplies.Receivers() {
+        DirectReplyForwarder there = to.services().get(Messaging.class).replyForwarder();
+        there.registerReceiver(
+                new DirectReplyForwarder.LocalReplyReceiver() {
                     @Override
-                    public boolean has(String name) {
+                    public boolean hasConsumer(String name) {
                         return name.equals("asker");
                     }
 
                     @Override
-                    public void reply(String name, StoredMessage message) {
+                    public void onReply(String name, StoredMessage message) {
                         came.add(message);
                     }
                 });
-        FarReplies here = from.services().get(Messaging.class).replies();
-        assertThat(this.<Boolean>asked(told -> here.find(there.here(), "asker", told))).isTrue();
-        assertThat(this.<Boolean>asked(told -> here.find(there.here(), "nobody", told))).isFalse();
+        DirectReplyForwarder here = from.services().get(Messaging.class).replyForwarder();
+        assertThat(this.<Boolean>asked(told -> here.checkConsumer(there.localNodeId(), "asker", told))).isTrue();
+        assertThat(this.<Boolean>asked(told -> here.checkConsumer(there.localNodeId(), "nobody", told))).isFalse();
         for (int bodyBytes : new int[] {3, 2 << 20}) {
             byte[] none = {};
             ByteBuffer bytes = ByteBuffer.allocate(StoredMessage.bytes(none, none, 0, bodyBytes));
-            StoredMessage.writeHead(bytes, none, none, ByteBuffer.allocate(0));
-            here.reply(there.here(), "asker", new StoredMessage(bytes.rewind()));
+            StoredMessage.writePrefix(bytes, none, none, ByteBuffer.allocate(0));
+            here.forward(there.localNodeId(), "asker", new StoredMessage(bytes.rewind()));
             StoredMessage reply = came.poll(60, TimeUnit.SECONDS);
             assertThat(reply).isNotNull();
             assertThat(reply.bodyBytes()).isEqualTo(bodyBytes);

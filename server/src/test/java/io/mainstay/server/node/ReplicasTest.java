@@ -87,7 +87,7 @@ class ReplicasTest {
     }
 
     private void publish(Core node, QueueView queue, int from, int to) throws Exception {
-        QueueSession session = messaging(node).open(eventLoop, "publisher");
+        QueueSession session = messaging(node).openSession(eventLoop, "publisher");
         CountDownLatch left = new CountDownLatch(to - from);
         AtomicInteger refused = new AtomicInteger();
         eventLoop.execute(
@@ -126,14 +126,14 @@ class ReplicasTest {
     /// A starved machine may elect another leader meanwhile. Acks that the old one had not
     /// replicated are lost then, so an earlier message may come again, marked as redelivered.
     private void take(int messages, Core node, QueueView queue) throws Exception {
-        QueueSession session = messaging(node).open(eventLoop, "consumer");
+        QueueSession session = messaging(node).openSession(eventLoop, "consumer");
         int next = 0;
         while (next < messages) {
             CompletableFuture<GetOutcome> told = new CompletableFuture<>();
             eventLoop.execute(() -> session.get(queue, true, told::complete));
             GetOutcome outcome = told.get(60, TimeUnit.SECONDS);
-            assertThat(outcome).as("message %d", next).isInstanceOf(GetOutcome.Got.class);
-            Delivery delivery = ((GetOutcome.Got) outcome).delivery();
+            assertThat(outcome).as("message %d", next).isInstanceOf(GetOutcome.Fetched.class);
+            Delivery delivery = ((GetOutcome.Fetched) outcome).delivery();
             ByteBuffer bytes = delivery.message().body();
             byte[] got = new byte[bytes.remaining()];
             bytes.duplicate().get(got);
@@ -218,7 +218,7 @@ class ReplicasTest {
         move("four", "one", 1, 2, 3);
         Core again = cores.all().get("one");
         cores.all().get("two").close();
-        await().atMost(LONG).until(() -> messaging(again).isUp(queue));
+        await().atMost(LONG).until(() -> messaging(again).isAvailable(queue));
         takeAll(again, queue);
     }
 
@@ -259,7 +259,7 @@ class ReplicasTest {
                         () -> {
                             two.groups().resign(queue.group(), 1);
                             three.groups().resign(queue.group(), 1);
-                            return messaging(again).isUp(queue)
+                            return messaging(again).isAvailable(queue)
                                     && status(again, queue).role() == RaftGroup.Role.LEADER;
                         });
         takeAll(again, queue);
@@ -294,7 +294,7 @@ class ReplicasTest {
         await().atMost(LONG).until(() -> allVote(one));
         one.close();
         await().atMost(LONG)
-                .until(() -> messaging(two).isUp(queue) || messaging(three).isUp(queue));
+                .until(() -> messaging(two).isAvailable(queue) || messaging(three).isAvailable(queue));
         Core leader = status(two, queue).role() == RaftGroup.Role.LEADER ? two : three;
         takeAll(leader, queue);
     }

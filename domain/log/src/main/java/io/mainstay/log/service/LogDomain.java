@@ -32,7 +32,7 @@ import io.mainstay.log.state.SharesMachine;
 import io.mainstay.log.state.TopicsMachine;
 import io.mainstay.log.state.TransactionsMachine;
 import io.mainstay.log.stream.StreamRecords;
-import io.mainstay.messaging.api.TopicRecords;
+import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.platform.WorkerPool;
 
 import org.jspecify.annotations.Nullable;
@@ -203,7 +203,7 @@ public final class LogDomain implements Domain {
                         Set.of(ConsumerGroups.TOPIC, TransactionCoordinator.TOPIC),
                         context.platform().threads());
         streams = streamed;
-        context.services().register(TopicRecords.class, streamed);
+        context.services().register(TopicRecordAccess.class, streamed);
         context.services().register(QuotaStore.class, new QuotaService(hosted.meta(), quotas));
         context.services().register(ConsumerGroups.class, coordinator);
         context.services().register(Groups.class, coordinator.known());

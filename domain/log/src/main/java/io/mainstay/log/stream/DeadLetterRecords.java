@@ -2,8 +2,8 @@ package io.mainstay.log.stream;
 
 import io.mainstay.log.api.StoredRecords;
 import io.mainstay.log.share.DeadRecord;
-import io.mainstay.messaging.api.TopicRecords.Entry;
-import io.mainstay.messaging.api.TopicRecords.Header;
+import io.mainstay.messaging.api.TopicRecordAccess.Entry;
+import io.mainstay.messaging.api.TopicRecordAccess.Header;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

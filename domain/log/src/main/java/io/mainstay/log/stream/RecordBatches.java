@@ -1,8 +1,8 @@
 package io.mainstay.log.stream;
 
 import io.mainstay.log.api.ReadOutcome.AbortedTransaction;
-import io.mainstay.messaging.api.TopicRecords.Entry;
-import io.mainstay.messaging.api.TopicRecords.Header;
+import io.mainstay.messaging.api.TopicRecordAccess.Entry;
+import io.mainstay.messaging.api.TopicRecordAccess.Header;
 
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.internals.RecordHeader;

@@ -10,7 +10,7 @@ import io.mainstay.log.api.TopicChange;
 import io.mainstay.log.api.TopicOutcome;
 import io.mainstay.log.api.TopicView;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
-import io.mainstay.messaging.api.TopicRecords;
+import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
 
@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// [TopicRecords] over [Logs]. A topic that an ACL is about is closed to streams, whose readers are not known here.
-public final class StreamRecords implements TopicRecords, AutoCloseable {
+public final class StreamRecords implements TopicRecordAccess, AutoCloseable {
 
     private static final String CLOSED =
             "ACLs are about the topic '%s': only Kafka's clients may use it";
@@ -55,7 +55,7 @@ public final class StreamRecords implements TopicRecords, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<String> open(String topic) {
+    public CompletableFuture<String> ensureTopic(String topic) {
         if (isClosed(topic)) {
             return CompletableFuture.completedFuture(CLOSED.formatted(topic));
         }
@@ -81,7 +81,7 @@ public final class StreamRecords implements TopicRecords, AutoCloseable {
     }
 
     @Override
-    public int partitions(String topic) {
+    public int partitionCount(String topic) {
         TopicView known = logs.topics().topic(topic);
         return known == null ? 0 : known.partitions();
     }
@@ -139,10 +139,10 @@ public final class StreamRecords implements TopicRecords, AutoCloseable {
     }
 
     @Override
-    public void read(String topic, int partition, long offset, int maxBytes, Consumer<Piece> done) {
+    public void read(String topic, int partition, long offset, int maxBytes, Consumer<ReadResult> done) {
         TopicView known = open(topic, partition);
         if (known == null) {
-            done.accept(new Piece(List.of(), offset, "the topic '%s' is gone".formatted(topic)));
+            done.accept(new ReadResult(List.of(), offset, "the topic '%s' is gone".formatted(topic)));
             return;
         }
         logs.readCopy(
@@ -150,7 +150,7 @@ public final class StreamRecords implements TopicRecords, AutoCloseable {
                 outcome ->
                         workers.submit(
                                 () -> {
-                                    Piece piece;
+                                    ReadResult piece;
                                     try {
                                         piece = piece(outcome, offset);
                                     } catch (RuntimeException e) {
@@ -160,33 +160,33 @@ public final class StreamRecords implements TopicRecords, AutoCloseable {
                                 }));
     }
 
-    private static Piece unreadable(long offset, String why) {
-        return new Piece(
+    private static ReadResult unreadable(long offset, String why) {
+        return new ReadResult(
                 List.of(),
                 offset,
                 "records at offset %d cannot be read: %s".formatted(offset, why));
     }
 
-    private static Piece piece(ReadOutcome outcome, long offset) {
+    private static ReadResult piece(ReadOutcome outcome, long offset) {
         return switch (outcome) {
             case ReadOutcome.Found(LogPosition position, var records, var aborted) -> {
                 if (records.bytes() == 0) {
                     // Compaction left nothing up to there.
-                    yield new Piece(List.of(), Math.max(offset, position.stableEnd()), "");
+                    yield new ReadResult(List.of(), Math.max(offset, position.stableEnd()), "");
                 }
                 RecordBatches.Read read = RecordBatches.from(offset, records.copy(), aborted);
-                yield new Piece(read.records(), read.next(), "");
+                yield new ReadResult(read.records(), read.next(), "");
             }
             case ReadOutcome.OutOfRange(LogPosition position) ->
-                    new Piece(List.of(), Math.max(offset, position.start()), "");
-            case ReadOutcome.NoPartition _ -> new Piece(List.of(), offset, "the topic is gone");
-            case ReadOutcome.NotLeader _ -> new Piece(List.of(), offset, "");
+                    new ReadResult(List.of(), Math.max(offset, position.start()), "");
+            case ReadOutcome.NoPartition _ -> new ReadResult(List.of(), offset, "the topic is gone");
+            case ReadOutcome.NotLeader _ -> new ReadResult(List.of(), offset, "");
             case ReadOutcome.Damaged(String message) -> unreadable(offset, message);
         };
     }
 
     @Override
-    public void since(String topic, int partition, long timeMs, Consumer<Long> done) {
+    public void findOffsetByTime(String topic, int partition, long timeMs, Consumer<Long> done) {
         TopicView known = open(topic, partition);
         LogPosition position = known == null ? null : logs.latest(known, partition);
         if (known == null || position == null) {

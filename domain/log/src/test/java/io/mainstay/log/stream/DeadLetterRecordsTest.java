@@ -6,8 +6,8 @@ import io.mainstay.log.api.StoredRecords;
 import io.mainstay.log.share.DeadRecord;
 import io.mainstay.log.stream.DeadLetterRecords.Batch;
 import io.mainstay.log.stream.DeadLetterRecords.Origin;
-import io.mainstay.messaging.api.TopicRecords.Entry;
-import io.mainstay.messaging.api.TopicRecords.Header;
+import io.mainstay.messaging.api.TopicRecordAccess.Entry;
+import io.mainstay.messaging.api.TopicRecordAccess.Header;
 
 import org.junit.jupiter.api.Test;
 

@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 public record ComposedMessage(
         String exchange,
         String routingKey,
-        MessageProperties values,
+        MessageProperties decodedProperties,
         byte[] body,
         long ttlMs,
         @Nullable PublishId publishId)
@@ -31,7 +31,7 @@ public record ComposedMessage(
 
     @Override
     public ByteBuffer properties() {
-        return values.bytes();
+        return decodedProperties.bytes();
     }
 
     @Override
@@ -46,31 +46,31 @@ public record ComposedMessage(
 
     @Override
     public long delayMs() {
-        return DelayHeader.ms(values.headers());
+        return DelayHeader.delayMs(decodedProperties.headers());
     }
 
     @Override
     public int priority() {
-        return values.priority();
+        return decodedProperties.priority();
     }
 
     @Override
     public boolean persistent() {
-        return values.persistent();
+        return decodedProperties.persistent();
     }
 
     @Override
     public FieldTable get() {
-        return values.headers();
+        return decodedProperties.headers();
     }
 
     @Override
     public @Nullable String property(String name) {
         return switch (name) {
-            case "message_id" -> values.messageId();
-            case "correlation_id" -> values.correlationId();
+            case "message_id" -> decodedProperties.messageId();
+            case "correlation_id" -> decodedProperties.correlationId();
             case "timestamp" ->
-                    values.has(Property.TIMESTAMP) ? Long.toString(values.timestamp()) : null;
+                    decodedProperties.has(Property.TIMESTAMP) ? Long.toString(decodedProperties.timestamp()) : null;
             default -> null;
         };
     }

@@ -25,7 +25,7 @@ public record ExchangeView(
         String policy) {
 
     /// Whether messages may wait.
-    public boolean delayed() {
+    public boolean isDelayed() {
         return delayQueue != null;
     }
 

@@ -19,17 +19,17 @@ public record MessageCounts(
 
     public static final MessageCounts NONE = new MessageCounts(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-    public MessageCounts plus(MessageCounts more) {
+    public MessageCounts plus(MessageCounts other) {
         return new MessageCounts(
-                published + more.published,
-                delivered + more.delivered,
-                acked + more.acked,
-                redelivered + more.redelivered,
-                duplicates + more.duplicates,
-                deliveredNoAck + more.deliveredNoAck,
-                got + more.got,
-                gotNoAck + more.gotNoAck,
-                getEmpty + more.getEmpty);
+                published + other.published,
+                delivered + other.delivered,
+                acked + other.acked,
+                redelivered + other.redelivered,
+                duplicates + other.duplicates,
+                deliveredNoAck + other.deliveredNoAck,
+                got + other.got,
+                gotNoAck + other.gotNoAck,
+                getEmpty + other.getEmpty);
     }
 
     /// Deliveries that clients acknowledged.
@@ -38,7 +38,7 @@ public record MessageCounts(
     }
 
     /// Deliveries to consumers who acknowledge.
-    public long deliveredToAck() {
+    public long deliveredWithManualAck() {
         return delivered - deliveredNoAck - got - gotNoAck;
     }
 }

@@ -4,7 +4,7 @@ package io.mainstay.messaging.api;
 public interface MessageSpan {
 
     /// Of a publish: how many queues the message goes to.
-    void routed(int queues);
+    void recordQueueCount(int queues);
 
     void end(Outcome outcome);
 
@@ -12,7 +12,7 @@ public interface MessageSpan {
     ///
     /// @param type short and of few kinds, as `NOT_FOUND`
     /// @param sentence for people
-    void fail(String type, String sentence);
+    void fail(String type, String message);
 
     /// How a step ends that is no error.
     enum Outcome {
@@ -39,15 +39,15 @@ public interface MessageSpan {
         /// A dead message: nothing took it.
         DROPPED("dropped");
 
-        private final String word;
+        private final String label;
 
-        Outcome(String word) {
-            this.word = word;
+        Outcome(String label) {
+            this.label = label;
         }
 
         /// As traces say it.
-        public String word() {
-            return word;
+        public String label() {
+            return label;
         }
     }
 }

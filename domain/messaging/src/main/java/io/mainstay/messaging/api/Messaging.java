@@ -12,16 +12,16 @@ public interface Messaging {
     Topology topology();
 
     /// Who is connected to this node.
-    Clients clients();
+    ClientConnections clients();
 
     /// What heads count of their clients.
-    Traffic traffic();
+    TrafficCounters traffic();
 
     /// Opens the way to queues for one connection.
     ///
     /// @param executor the connection's event loop: every callback of the session runs on it, and every call comes from it
     /// @param name the connection, for logs
-    QueueSession open(Executor executor, String name);
+    QueueSession openSession(Executor executor, String name);
 
     /// What is known of a queue's messages and consumers at the end of the last round, or [QueueStats#NONE]. One volatile read: what was done
     /// a moment ago may be missing; [QueueSession#inspect] is exact.
@@ -31,20 +31,20 @@ public interface Messaging {
     Map<QueueView.Type, MessageCounts> counts();
 
     /// Whether this node leads the raft group of the queue: otherwise nobody can ask anything of it, and its [#stats] are those that it had. One volatile read.
-    boolean isUp(QueueView queue);
+    boolean isAvailable(QueueView queue);
 
     /// Where a queue is; `null`: on this node only, or this node does not know. Names are those of the cluster's nodes.
-    default @Nullable QueuePlace place(QueueView queue) {
+    default @Nullable QueuePlacement placement(QueueView queue) {
         return null;
     }
 
     /// The way of direct replies to clients of other nodes. The same during the life of the node.
-    default FarReplies replies() {
-        return FarReplies.NONE;
+    default DirectReplyForwarder replyForwarder() {
+        return DirectReplyForwarder.NONE;
     }
 
     /// Who makes spans of messages; `null`: nothing is traced. The same during the life of the node.
-    default @Nullable MessageTraces traces() {
+    default @Nullable MessageSpanFactory tracer() {
         return null;
     }
 }

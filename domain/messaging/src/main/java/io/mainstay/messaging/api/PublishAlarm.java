@@ -3,24 +3,24 @@ package io.mainstay.messaging.api;
 /// Whether publishers must wait, because disk or memory are short. Thread-safe.
 public interface PublishAlarm {
 
-    boolean blocked();
+    boolean isBlocked();
 
     /// What clients are told, such as `low on disk`.
     String reason();
 
     /// `changed` runs on any thread after each change.
-    void listen(Runnable changed);
+    void addListener(Runnable listener);
 
     /// The reason if publishers must wait, otherwise nothing.
-    default String now() {
-        return blocked() ? reason() : "";
+    default String activeReason() {
+        return isBlocked() ? reason() : "";
     }
 
     /// Never rings.
     static PublishAlarm never() {
         return new PublishAlarm() {
             @Override
-            public boolean blocked() {
+            public boolean isBlocked() {
                 return false;
             }
 
@@ -30,7 +30,7 @@ public interface PublishAlarm {
             }
 
             @Override
-            public void listen(Runnable changed) {
+            public void addListener(Runnable listener) {
                 // It never changes.
             }
         };

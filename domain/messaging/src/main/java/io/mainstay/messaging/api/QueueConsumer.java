@@ -20,12 +20,12 @@ public interface QueueConsumer {
     void settle(long[] ranges, Settlement settlement);
 
     /// The window that was given with the subscription has room again.
-    void windowOpened();
+    void onWindowOpened();
 
     /// As [#windowOpened], before others hear of the room.
     ///
     /// @param then runs on the event loop when this consumer has taken room for what waits for it, or will not do so at once
-    void takeTurn(Runnable then);
+    void claimWindowCredit(Runnable then);
 
     /// Ends the subscription; what is in hand stays so until it is settled. `done` runs when no delivery comes any more.
     void cancel(Runnable done);

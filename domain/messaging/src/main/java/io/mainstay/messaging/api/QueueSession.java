@@ -28,7 +28,7 @@ public interface QueueSession extends AutoCloseable {
     void flush();
 
     /// Bytes that were published and are not answered yet; the connection stops reading above its limit.
-    long bytesUnderWay();
+    long pendingBytes();
 
     /// For how long something that was published has waited for a queue that nobody leads; 0: nothing does.
     default long leaderlessMs() {
@@ -37,7 +37,7 @@ public interface QueueSession extends AutoCloseable {
 
     /// Whether the connection should read nothing for a moment: what it publishes goes to a queue whose consumers are quick and fall behind. Ends by itself;
     /// ask again after some milliseconds. Never for a session that consumes: its acknowledgements come the same way.
-    boolean heldBack();
+    boolean isThrottled();
 
     /// Subscribes. The outcome comes through the listener, before the first delivery.
     QueueConsumer consume(QueueView queue, ConsumerSpec spec, DeliveryListener listener);
@@ -46,11 +46,11 @@ public interface QueueSession extends AutoCloseable {
     void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done);
 
     /// Settles what [#get] gave, in that order.
-    void settleGot(QueueView queue, long[] sequences, Settlement settlement);
+    void settleFetched(QueueView queue, long[] sequences, Settlement settlement);
 
     /// As above for one.
-    default void settleGot(QueueView queue, long sequence, Settlement settlement) {
-        settleGot(queue, new long[] {sequence}, settlement);
+    default void settleFetched(QueueView queue, long sequence, Settlement settlement) {
+        settleFetched(queue, new long[] {sequence}, settlement);
     }
 
     /// Looks at the next ready messages, in the order in which they would be delivered. Nothing is taken: they are neither held back nor marked nor
@@ -65,7 +65,7 @@ public interface QueueSession extends AutoCloseable {
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<TopologyOutcome.Refused> failed);
+            Consumer<TopologyOutcome.Rejected> onFailure);
 
     /// Drops what is ready; what is in hand stays. Calls back with the number of messages dropped.
     void purge(QueueView queue, Consumer<CountOutcome> done);
@@ -78,7 +78,7 @@ public interface QueueSession extends AutoCloseable {
     /// @param done told [QueueStats#NONE] if the queue is gone
     /// @param failed told in its place if the queue is inaccessible
     void inspect(
-            QueueView queue, Consumer<QueueStats> done, Consumer<TopologyOutcome.Refused> failed);
+            QueueView queue, Consumer<QueueStats> done, Consumer<TopologyOutcome.Rejected> onFailure);
 
     /// Settles several in one step, for transactions: all of them become so, or (a crash) none, for the queues of one raft group. Publishes of
     /// the transaction are part of it. `done` is told true when everything is durable, or in memory if that is all that its messages and queues ask for.
@@ -96,7 +96,7 @@ public interface QueueSession extends AutoCloseable {
 
     /// Told on the event loop.
     interface PublishListener {
-        void published(long sequence, PublishOutcome outcome);
+        void onPublishOutcome(long sequence, PublishOutcome outcome);
     }
 
     enum PublishOutcome {
@@ -160,17 +160,17 @@ public interface QueueSession extends AutoCloseable {
     /// A limit that consumers of several queues share: a channel's prefetch, a connection's unwritten bytes. Thread-safe.
     interface DeliveryWindow {
         /// Takes room for one delivery of `bytes`; false if there is none now.
-        boolean tryTake(int bytes);
+        boolean tryAcquire(int bytes);
 
         /// Whether there is room for a delivery now. Who hears that there is none hears of room as if it had tried to take some.
-        boolean hasRoom();
+        boolean hasCapacity();
 
         /// Gives back the room of a delivery that was not made after all.
-        void giveBack(int bytes);
+        void release(int bytes);
     }
 
     sealed interface GetOutcome {
-        record Got(Delivery delivery, long readyLeft) implements GetOutcome {}
+        record Fetched(Delivery delivery, long readyRemaining) implements GetOutcome {}
 
         record Empty() implements GetOutcome {}
 
@@ -180,16 +180,16 @@ public interface QueueSession extends AutoCloseable {
     sealed interface CountOutcome {
         record Done(long messages) implements CountOutcome {}
 
-        record Refused(TopologyOutcome.Reason reason, String message) implements CountOutcome {}
+        record Rejected(TopologyOutcome.Reason reason, String message) implements CountOutcome {}
     }
 
     /// What a transaction holds until it is committed.
-    record Transaction(List<Published> publishes, List<Settled> settles) {
+    record Transaction(List<PendingPublish> publishes, List<PendingSettlement> settlements) {
 
-        public record Published(OutgoingMessage message, List<QueueView> targets) {}
+        public record PendingPublish(OutgoingMessage message, List<QueueView> targets) {}
 
         /// @param consumer whose delivery it is; `null`: [#get] gave it
-        public record Settled(
+        public record PendingSettlement(
                 QueueView queue,
                 @Nullable QueueConsumer consumer,
                 long sequence,

@@ -55,7 +55,7 @@ public record QueueStats(
     }
 
     /// Deliveries to consumers who acknowledge.
-    public long deliveredToAck() {
+    public long deliveredWithManualAck() {
         return delivered - details.deliveredNoAck() - details.got() - details.gotNoAck();
     }
 }

@@ -25,7 +25,7 @@ public record QueueView(
         String policy,
         String operatorPolicy) {
 
-    public boolean exclusive() {
+    public boolean isExclusive() {
         return !owner.isEmpty();
     }
 

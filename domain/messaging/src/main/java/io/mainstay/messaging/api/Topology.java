@@ -13,11 +13,11 @@ public interface Topology {
 
     /// Completes when [#view()] shows every change that was answered before this call, at whichever node; where that cannot be known, as nobody leads, it completes after two
     /// seconds all the same. On a thread of messaging, as above.
-    CompletableFuture<Void> latest();
+    CompletableFuture<Void> awaitLatest();
 
     /// Deletes the exclusive queues of a connection that is gone; costs nothing if it had none. Call it once, after the last [#change] of that
     /// connection. What cannot be deleted now is deleted with the next connection that ends, or at the next start.
     ///
     /// @param owner id of the connection
-    CompletableFuture<TopologyOutcome> connectionClosed(String owner);
+    CompletableFuture<TopologyOutcome> onConnectionClosed(String owner);
 }

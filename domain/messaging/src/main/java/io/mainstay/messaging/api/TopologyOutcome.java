@@ -19,7 +19,7 @@ public sealed interface TopologyOutcome {
     /// Nothing was changed.
     ///
     /// @param message a sentence for the client in RabbitMQ's words, without the name of the code in front
-    record Refused(Reason reason, String message) implements TopologyOutcome {}
+    record Rejected(Reason reason, String message) implements TopologyOutcome {}
 
     /// Whether it happened is not known: leadership was lost meanwhile. Every change may be tried again.
     record Unknown(String message) implements TopologyOutcome {}

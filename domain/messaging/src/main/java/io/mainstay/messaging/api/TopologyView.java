@@ -27,21 +27,21 @@ public interface TopologyView {
     Collection<TopicPermissionView> topicPermissions();
 
     /// Whether the patterns allow it. Users without a permission in the vhost may nothing.
-    boolean may(String user, String vhost, Operation operation, String resource);
+    boolean isPermitted(String user, String vhost, Operation operation, String resource);
 
     /// Topic permissions restrict further, and only where one is set for user, vhost and exchange.
     ///
     /// @param operation [Operation#WRITE] for publishing, [Operation#READ] for binding
-    boolean mayTopic(
+    boolean isTopicPermitted(
             String user, String vhost, String exchange, Operation operation, String routingKey);
 
     /// Of each user that has some, sorted by name: those that were set, in the order of the enum; below 0: no limit.
     Map<String, Map<UserLimit, Long>> userLimits();
 
     /// How many the user may have; [Long#MAX_VALUE] without a limit.
-    default long most(String user, UserLimit limit) {
-        long set = userLimits().getOrDefault(user, Map.of()).getOrDefault(limit, -1L);
-        return set < 0 ? Long.MAX_VALUE : set;
+    default long effectiveLimit(String user, UserLimit limit) {
+        long configured = userLimits().getOrDefault(user, Map.of()).getOrDefault(limit, -1L);
+        return configured < 0 ? Long.MAX_VALUE : configured;
     }
 
     enum Operation {

@@ -10,21 +10,21 @@ public enum UserLimit {
     /// Channels of all connections together.
     MAX_CHANNELS("max-channels");
 
-    private final String word;
+    private final String key;
 
-    UserLimit(String word) {
-        this.word = word;
+    UserLimit(String key) {
+        this.key = key;
     }
 
     /// As RabbitMQ writes it.
-    public String word() {
-        return word;
+    public String key() {
+        return key;
     }
 
     /// `null` if RabbitMQ has no such limit.
-    public static @Nullable UserLimit of(String word) {
+    public static @Nullable UserLimit of(String key) {
         for (UserLimit limit : values()) {
-            if (limit.word.equals(word)) {
+            if (limit.key.equals(key)) {
                 return limit;
             }
         }

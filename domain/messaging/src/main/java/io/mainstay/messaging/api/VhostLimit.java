@@ -10,21 +10,21 @@ public enum VhostLimit {
     /// Queues in it, exclusive ones among them.
     MAX_QUEUES("max-queues");
 
-    private final String word;
+    private final String key;
 
-    VhostLimit(String word) {
-        this.word = word;
+    VhostLimit(String key) {
+        this.key = key;
     }
 
     /// As RabbitMQ writes it.
-    public String word() {
-        return word;
+    public String key() {
+        return key;
     }
 
     /// `null` if RabbitMQ has no such limit.
-    public static @Nullable VhostLimit of(String word) {
+    public static @Nullable VhostLimit of(String key) {
         for (VhostLimit limit : values()) {
-            if (limit.word.equals(word)) {
+            if (limit.key.equals(key)) {
                 return limit;
             }
         }

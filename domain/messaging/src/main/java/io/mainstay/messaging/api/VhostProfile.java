@@ -18,8 +18,8 @@ public record VhostProfile(
     }
 
     /// The same with other tags.
-    public VhostProfile withTags(List<String> others) {
-        return new VhostProfile(description, others, defaultQueueType);
+    public VhostProfile withTags(List<String> newTags) {
+        return new VhostProfile(description, newTags, defaultQueueType);
     }
 
     /// The same with another default type of queues.
@@ -33,19 +33,19 @@ public record VhostProfile(
     }
 
     /// What a new queue becomes whose client names no type: a queue that cannot be of the virtual host's type is a classic one.
-    public QueueView.Type typeOf(TopologyChange.DeclareQueue wish) {
-        return defaultQueueType != null && fits(wish) ? defaultQueueType : QueueView.Type.CLASSIC;
+    public QueueView.Type defaultTypeFor(TopologyChange.DeclareQueue request) {
+        return defaultQueueType != null && canUseDefaultType(request) ? defaultQueueType : QueueView.Type.CLASSIC;
     }
 
     /// Names that begin so are the broker's: a client that wants one asks for a queue of its own.
-    private static boolean fits(TopologyChange.DeclareQueue wish) {
-        return wish.durable()
-                && !wish.autoDelete()
-                && wish.owner().isEmpty()
-                && !wish.name().startsWith("amq.");
+    private static boolean canUseDefaultType(TopologyChange.DeclareQueue request) {
+        return request.durable()
+                && !request.autoDelete()
+                && request.owner().isEmpty()
+                && !request.name().startsWith("amq.");
     }
 
-    public VhostProfile withDescription(String text) {
-        return new VhostProfile(text, tags, defaultQueueType);
+    public VhostProfile withDescription(String newDescription) {
+        return new VhostProfile(newDescription, tags, defaultQueueType);
     }
 }

@@ -40,7 +40,7 @@ public interface VhostView {
 
     /// Tells which queues, those of delayed exchanges among them, are otherwise than in an earlier view of this virtual host, in time that grows with the changes
     /// and not with the queues. One that is the same may be told as gone and as come.
-    void queuesSince(VhostView before, Consumer<QueueView> gone, Consumer<QueueView> come);
+    void diffQueues(VhostView before, Consumer<QueueView> removed, Consumer<QueueView> added);
 
     /// All bindings, the implicit ones of the default exchange not among them.
     List<BindingView> bindings();
@@ -57,9 +57,9 @@ public interface VhostView {
     Map<VhostLimit, Long> limits();
 
     /// How many there may be; [Long#MAX_VALUE] without a limit.
-    default long most(VhostLimit limit) {
-        long set = limits().getOrDefault(limit, -1L);
-        return set < 0 ? Long.MAX_VALUE : set;
+    default long effectiveLimit(VhostLimit limit) {
+        long configured = limits().getOrDefault(limit, -1L);
+        return configured < 0 ? Long.MAX_VALUE : configured;
     }
 
     /// Collects the queues that a message reaches, each once, over bindings of exchanges and alternate exchanges. At a delayed exchange a message with a

@@ -14,11 +14,11 @@ public final class DelayHeader {
 
     /// Milliseconds, more than 0; or 0 if the message is not to wait: the header is absent, not above 0, or no number. A fraction is cut off, a text must be a
     /// whole number.
-    public static long ms(FieldTable headers) {
-        return Math.max(0, number(headers.get(NAME)));
+    public static long delayMs(FieldTable headers) {
+        return Math.max(0, toLong(headers.get(NAME)));
     }
 
-    private static long number(@Nullable Object value) {
+    private static long toLong(@Nullable Object value) {
         return switch (value) {
             case Byte n -> n;
             case Short n -> n;
@@ -30,15 +30,15 @@ public final class DelayHeader {
             case FieldValue.UnsignedByte(int n) -> n;
             case FieldValue.UnsignedShort(int n) -> n;
             case FieldValue.UnsignedInt(long n) -> n;
-            case String text -> number(text);
+            case String text -> toLong(text);
             case null, default -> 0;
         };
     }
 
-    private static long number(String text) {
+    private static long toLong(String text) {
         try {
             return Long.parseLong(text);
-        } catch (NumberFormatException notOne) {
+        } catch (NumberFormatException notANumber) {
             return 0;
         }
     }
@@ -51,7 +51,7 @@ public final class DelayHeader {
             case Short n -> headers.with(NAME, (short) -n);
             case Integer n -> headers.with(NAME, -n);
             case null -> headers;
-            default -> headers.with(NAME, -number(value));
+            default -> headers.with(NAME, -toLong(value));
         };
     }
 }

@@ -29,14 +29,14 @@ public record FieldTable(Map<String, Object> values) {
 
     /// The same table with one value more, or another one.
     public FieldTable with(String name, Object value) {
-        Map<String, Object> more = new LinkedHashMap<>(values);
-        more.put(name, value);
-        return new FieldTable(more);
+        Map<String, Object> copy = new LinkedHashMap<>(values);
+        copy.put(name, value);
+        return new FieldTable(copy);
     }
 
     public FieldTable without(String name) {
-        Map<String, Object> less = new LinkedHashMap<>(values);
-        less.remove(name);
-        return new FieldTable(less);
+        Map<String, Object> copy = new LinkedHashMap<>(values);
+        copy.remove(name);
+        return new FieldTable(copy);
     }
 }

@@ -25,12 +25,12 @@ public final class FieldTableCodec {
     ///
     /// @throws FieldTableException if the bytes are no table; the position of `source` is then undefined
     public static FieldTable decode(ByteBuffer source) throws FieldTableException {
-        return FieldTableReader.table(source, 1);
+        return FieldTableReader.readTable(source, 1);
     }
 
     /// Passes over a table with its length in front and makes sure that [#decode] would read it; allocates nothing.
-    public static void check(ByteBuffer source) throws FieldTableException {
-        FieldTableCheck.table(source, 1);
+    public static void validate(ByteBuffer source) throws FieldTableException {
+        FieldTableValidator.validateTable(source, 1);
     }
 
     /// The table with its length in front.
@@ -47,28 +47,28 @@ public final class FieldTableCodec {
 
     /// Reads text with its length of one byte in front. Bytes that are not UTF-8 are replaced.
     public static String decodeShortString(ByteBuffer source) throws FieldTableException {
-        need(source, 1, "the length of a short string");
+        requireBytes(source, 1, "the length of a short string");
         int length = source.get() & 0xff;
-        need(source, length, "a short string");
-        return text(source, length);
+        requireBytes(source, length, "a short string");
+        return readString(source, length);
     }
 
     /// Writes text with its length of one byte in front.
     ///
     /// @throws IllegalArgumentException if it is longer than 255 bytes
     public static void encodeShortString(String text, ByteBuffer target) {
-        byte[] bytes = shortString(text);
+        byte[] bytes = shortStringBytes(text);
         target.put((byte) bytes.length).put(bytes);
     }
 
     /// Reads bytes with their length of four bytes in front.
     public static byte[] decodeLongString(ByteBuffer source) throws FieldTableException {
-        byte[] bytes = new byte[length(source, "a long string")];
+        byte[] bytes = new byte[readLength(source, "a long string")];
         source.get(bytes);
         return bytes;
     }
 
-    static byte[] shortString(String text) {
+    static byte[] shortStringBytes(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > MAX_SHORT_STRING_BYTES) {
             throw new IllegalArgumentException(
@@ -78,15 +78,15 @@ public final class FieldTableCodec {
         return bytes;
     }
 
-    static String text(ByteBuffer source, int length) {
+    static String readString(ByteBuffer source, int length) {
         byte[] bytes = new byte[length];
         source.get(bytes);
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
     /// A declared length, compared with what is there.
-    static int length(ByteBuffer source, String what) throws FieldTableException {
-        need(source, Integer.BYTES, "the length of " + what);
+    static int readLength(ByteBuffer source, String what) throws FieldTableException {
+        requireBytes(source, Integer.BYTES, "the length of " + what);
         int length = source.getInt();
         if (length < 0 || length > source.remaining()) {
             throw new FieldTableException(
@@ -96,14 +96,14 @@ public final class FieldTableCodec {
         return length;
     }
 
-    static void need(ByteBuffer source, int bytes, String what) throws FieldTableException {
+    static void requireBytes(ByteBuffer source, int bytes, String what) throws FieldTableException {
         if (source.remaining() < bytes) {
             throw new FieldTableException(
                     "%s needs %s bytes, %s are there".formatted(what, bytes, source.remaining()));
         }
     }
 
-    static void nesting(int level) throws FieldTableException {
+    static void checkNesting(int level) throws FieldTableException {
         if (level > MAX_NESTING) {
             throw new FieldTableException(
                     "tables and arrays are nested deeper than " + MAX_NESTING + " levels");

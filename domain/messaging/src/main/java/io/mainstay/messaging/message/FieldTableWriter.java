@@ -17,111 +17,111 @@ final class FieldTableWriter {
 
     static byte[] encode(FieldTable table) {
         FieldTableWriter writer = new FieldTableWriter();
-        writer.table(table, 1);
+        writer.writeTable(table, 1);
         return Arrays.copyOf(writer.target.array(), writer.target.position());
     }
 
-    private void table(FieldTable table, int level) {
-        int start = open(level);
+    private void writeTable(FieldTable table, int level) {
+        int start = beginContainer(level);
         for (Map.Entry<String, Object> entry : table.values().entrySet()) {
-            byte[] name = FieldTableCodec.shortString(entry.getKey());
-            octet(name.length);
-            bytes(name);
-            value(entry.getValue(), level);
+            byte[] name = FieldTableCodec.shortStringBytes(entry.getKey());
+            writeOctet(name.length);
+            writeBytes(name);
+            writeValue(entry.getValue(), level);
         }
-        close(start);
+        endContainer(start);
     }
 
-    private void array(List<?> values, int level) {
-        int start = open(level);
+    private void writeArray(List<?> values, int level) {
+        int start = beginContainer(level);
         for (Object value : values) {
-            value(value, level);
+            writeValue(value, level);
         }
-        close(start);
+        endContainer(start);
     }
 
-    private void value(Object value, int level) {
+    private void writeValue(Object value, int level) {
         switch (value) {
-            case Boolean it -> type('t').octet(it ? 1 : 0);
-            case Byte it -> type('b').octet(it);
-            case FieldValue.UnsignedByte(int it) -> type('B').octet(it);
-            case Short it -> type('s').int16(it);
-            case FieldValue.UnsignedShort(int it) -> type('u').int16(it);
-            case Integer it -> type('I').int32(it);
-            case FieldValue.UnsignedInt(long it) -> type('i').int32((int) it);
-            case Long it -> type('l').int64(it);
-            case Float it -> type('f').int32(Float.floatToRawIntBits(it));
-            case Double it -> type('d').int64(Double.doubleToRawLongBits(it));
-            case BigDecimal it -> decimal(it);
-            case String it -> type('S').longString(it.getBytes(StandardCharsets.UTF_8));
-            case FieldValue.Bytes(byte[] it) -> type('x').longString(it);
-            case FieldValue.Timestamp(long it) -> type('T').int64(it);
-            case FieldTable it -> type('F').table(it, level + 1);
-            case List<?> it -> type('A').array(it, level + 1);
-            case FieldValue.Void _ -> type('V');
+            case Boolean it -> writeType('t').writeOctet(it ? 1 : 0);
+            case Byte it -> writeType('b').writeOctet(it);
+            case FieldValue.UnsignedByte(int it) -> writeType('B').writeOctet(it);
+            case Short it -> writeType('s').writeInt16(it);
+            case FieldValue.UnsignedShort(int it) -> writeType('u').writeInt16(it);
+            case Integer it -> writeType('I').writeInt32(it);
+            case FieldValue.UnsignedInt(long it) -> writeType('i').writeInt32((int) it);
+            case Long it -> writeType('l').writeInt64(it);
+            case Float it -> writeType('f').writeInt32(Float.floatToRawIntBits(it));
+            case Double it -> writeType('d').writeInt64(Double.doubleToRawLongBits(it));
+            case BigDecimal it -> writeDecimal(it);
+            case String it -> writeType('S').writeLongString(it.getBytes(StandardCharsets.UTF_8));
+            case FieldValue.Bytes(byte[] it) -> writeType('x').writeLongString(it);
+            case FieldValue.Timestamp(long it) -> writeType('T').writeInt64(it);
+            case FieldTable it -> writeType('F').writeTable(it, level + 1);
+            case List<?> it -> writeType('A').writeArray(it, level + 1);
+            case FieldValue.Void _ -> writeType('V');
             default ->
                     throw new IllegalArgumentException(
                             "a field table cannot hold a " + value.getClass().getName());
         }
     }
 
-    private void decimal(BigDecimal value) {
+    private void writeDecimal(BigDecimal value) {
         BigInteger unscaled = value.unscaledValue();
         if (value.scale() < 0 || value.scale() > 255 || unscaled.bitLength() > 31) {
             throw new IllegalArgumentException(
                     "a decimal of a field table has 32 bits and a scale of 0 to 255, this has scale "
                             + value.scale());
         }
-        type('D').octet(value.scale());
-        int32(unscaled.intValue());
+        writeType('D').writeOctet(value.scale());
+        writeInt32(unscaled.intValue());
     }
 
-    private int open(int level) {
+    private int beginContainer(int level) {
         if (level > FieldTableCodec.MAX_NESTING) {
             throw new IllegalArgumentException(
                     "tables and arrays are nested deeper than "
                             + FieldTableCodec.MAX_NESTING
                             + " levels");
         }
-        int32(0);
+        writeInt32(0);
         return target.position();
     }
 
-    private void close(int start) {
+    private void endContainer(int start) {
         target.putInt(start - Integer.BYTES, target.position() - start);
     }
 
-    private FieldTableWriter type(char type) {
-        octet(type);
+    private FieldTableWriter writeType(char type) {
+        writeOctet(type);
         return this;
     }
 
-    private void octet(int value) {
-        room(1).put((byte) value);
+    private void writeOctet(int value) {
+        ensureCapacity(1).put((byte) value);
     }
 
-    private void int16(int value) {
-        room(2).putShort((short) value);
+    private void writeInt16(int value) {
+        ensureCapacity(2).putShort((short) value);
     }
 
-    private void int32(int value) {
-        room(4).putInt(value);
+    private void writeInt32(int value) {
+        ensureCapacity(4).putInt(value);
     }
 
-    private void int64(long value) {
-        room(8).putLong(value);
+    private void writeInt64(long value) {
+        ensureCapacity(8).putLong(value);
     }
 
-    private void longString(byte[] value) {
-        int32(value.length);
-        bytes(value);
+    private void writeLongString(byte[] value) {
+        writeInt32(value.length);
+        writeBytes(value);
     }
 
-    private void bytes(byte[] value) {
-        room(value.length).put(value);
+    private void writeBytes(byte[] value) {
+        ensureCapacity(value.length).put(value);
     }
 
-    private ByteBuffer room(int bytes) {
+    private ByteBuffer ensureCapacity(int bytes) {
         if (target.remaining() < bytes) {
             int capacity = Math.max(target.capacity() * 2, target.position() + bytes);
             target = ByteBuffer.allocate(capacity).put(target.flip());

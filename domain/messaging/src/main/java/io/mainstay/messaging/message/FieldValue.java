@@ -25,7 +25,7 @@ public sealed interface FieldValue {
     record Bytes(byte[] value) implements FieldValue {
         @Override
         public boolean equals(Object other) {
-            return other instanceof Bytes(byte[] its) && Arrays.equals(value, its);
+            return other instanceof Bytes(byte[] otherValue) && Arrays.equals(value, otherValue);
         }
 
         @Override

@@ -21,7 +21,7 @@ public final class MessageProperties {
 
     /// Properties of a message that has none.
     public static final MessageProperties NONE =
-            new MessageProperties(ByteBuffer.allocate(2).asReadOnlyBuffer(), startsOfNone());
+            new MessageProperties(ByteBuffer.allocate(2).asReadOnlyBuffer(), emptyStarts());
 
     private final ByteBuffer bytes;
 
@@ -31,7 +31,7 @@ public final class MessageProperties {
     private @Nullable FieldTable headers;
 
     /// A flag that no client can set: the headers have a BCC, which belongs to the message and is shown to nobody.
-    private static final int BLIND = 0b10;
+    private static final int BCC_FLAG = 0b10;
 
     private static final String BCC = "BCC";
 
@@ -43,9 +43,9 @@ public final class MessageProperties {
     /// @param bytes flags and values from position to limit; not copied
     /// @throws FieldTableException if they are no properties, or bytes are left over
     public static MessageProperties of(ByteBuffer bytes) throws FieldTableException {
-        ByteBuffer own = bytes.slice();
-        ByteBuffer source = own.duplicate();
-        FieldTableCodec.need(source, 2, "property flags");
+        ByteBuffer slice = bytes.slice();
+        ByteBuffer source = slice.duplicate();
+        FieldTableCodec.requireBytes(source, 2, "property flags");
         int flags = source.getShort() & 0xffff;
         if ((flags & 0b11) != 0) {
             throw new FieldTableException("unknown property flags: 0x%04x".formatted(flags));
@@ -63,57 +63,57 @@ public final class MessageProperties {
             throw new FieldTableException(
                     source.remaining() + " bytes are left over behind the properties");
         }
-        return new MessageProperties(own, starts);
+        return new MessageProperties(slice, starts);
     }
 
     /// Properties as [#stored] gave them, BCC included.
     ///
     /// @throws FieldTableException as [#of]
     public static MessageProperties ofStored(ByteBuffer bytes) throws FieldTableException {
-        if (!isBlind(bytes)) {
+        if (!hasBccFlag(bytes)) {
             return of(bytes);
         }
-        ByteBuffer plain = ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
-        return of(plain.putShort(0, (short) (plain.getShort(0) & ~BLIND)));
+        ByteBuffer unflagged = ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
+        return of(unflagged.putShort(0, (short) (unflagged.getShort(0) & ~BCC_FLAG)));
     }
 
-    private static boolean isBlind(ByteBuffer bytes) {
-        return bytes.remaining() >= 2 && (bytes.getShort(bytes.position()) & BLIND) != 0;
+    private static boolean hasBccFlag(ByteBuffer bytes) {
+        return bytes.remaining() >= 2 && (bytes.getShort(bytes.position()) & BCC_FLAG) != 0;
     }
 
     /// What everybody may see of properties as [#stored] gave them: the same bytes, most often.
-    static ByteBuffer visible(ByteBuffer bytes) {
-        if (!isBlind(bytes)) {
+    static ByteBuffer stripBcc(ByteBuffer bytes) {
+        if (!hasBccFlag(bytes)) {
             return bytes;
         }
         try {
-            return ofStored(bytes).withoutBlindCopies().bytes();
+            return ofStored(bytes).withoutBcc().bytes();
         } catch (FieldTableException e) {
             throw new IllegalStateException("properties were checked and cannot be read", e);
         }
     }
 
-    private static int[] startsOfNone() {
+    private static int[] emptyStarts() {
         int[] starts = new int[Property.VALUES.length + 1];
         Arrays.fill(starts, 2);
         return starts;
     }
 
     private static void skip(ByteBuffer source, Property property) throws FieldTableException {
-        switch (property.form()) {
+        switch (property.encoding()) {
             case TEXT -> {
-                FieldTableCodec.need(source, 1, "the length of a short string");
+                FieldTableCodec.requireBytes(source, 1, "the length of a short string");
                 int length = source.get() & 0xff;
-                FieldTableCodec.need(source, length, property.shown());
+                FieldTableCodec.requireBytes(source, length, property.apiName());
                 source.position(source.position() + length);
             }
-            case TABLE -> FieldTableCodec.check(source);
+            case TABLE -> FieldTableCodec.validate(source);
             case OCTET -> {
-                FieldTableCodec.need(source, 1, property.shown());
+                FieldTableCodec.requireBytes(source, 1, property.apiName());
                 source.get();
             }
             case TIME -> {
-                FieldTableCodec.need(source, 8, property.shown());
+                FieldTableCodec.requireBytes(source, 8, property.apiName());
                 source.getLong();
             }
         }
@@ -129,11 +129,11 @@ public final class MessageProperties {
         if (!has(Property.HEADERS) || headers().get(BCC) == null) {
             return bytes();
         }
-        ByteBuffer marked = ByteBuffer.allocate(bytes.limit()).put(bytes.slice()).flip();
-        return marked.putShort(0, (short) (marked.getShort(0) | BLIND));
+        ByteBuffer flagged = ByteBuffer.allocate(bytes.limit()).put(bytes.slice()).flip();
+        return flagged.putShort(0, (short) (flagged.getShort(0) | BCC_FLAG));
     }
 
-    public MessageProperties withoutBlindCopies() {
+    public MessageProperties withoutBcc() {
         return headers().get(BCC) == null ? this : withHeaders(headers().without(BCC));
     }
 
@@ -143,7 +143,7 @@ public final class MessageProperties {
 
     /// A property that is text, or `null` if it is absent.
     public @Nullable String text(Property property) {
-        if (!has(property) || property.form() != Property.Form.TEXT) {
+        if (!has(property) || property.encoding() != Property.Encoding.TEXT) {
             return null;
         }
         int start = starts[property.ordinal()];
@@ -171,8 +171,8 @@ public final class MessageProperties {
     private FieldTable readHeaders() {
         try {
             return FieldTableCodec.decode(bytes.duplicate().position(start(Property.HEADERS)));
-        } catch (FieldTableException broken) {
-            throw new IllegalStateException("the headers were checked and cannot be read", broken);
+        } catch (FieldTableException malformed) {
+            throw new IllegalStateException("the headers were checked and cannot be read", malformed);
         }
     }
 
@@ -234,29 +234,29 @@ public final class MessageProperties {
 
     /// The same properties with one header more, or another value of it. The others are copied as they stand, unless one of them may have that name.
     public MessageProperties withHeader(String name, long value) {
-        byte[] key = FieldTableCodec.shortString(name);
+        byte[] key = FieldTableCodec.shortStringBytes(name);
         int from = start(Property.HEADERS) + Integer.BYTES;
-        int present = has(Property.HEADERS) ? bytes.getInt(from - Integer.BYTES) : 0;
-        if (holds(key, from, from + present)) {
+        int existingBytes = has(Property.HEADERS) ? bytes.getInt(from - Integer.BYTES) : 0;
+        if (containsBytes(key, from, from + existingBytes)) {
             return withHeaders(headers().with(name, value));
         }
-        int length = present + 1 + key.length + 1 + Long.BYTES;
+        int length = existingBytes + 1 + key.length + 1 + Long.BYTES;
         ByteBuffer table = ByteBuffer.allocate(Integer.BYTES + length).putInt(length);
-        if (present > 0) {
-            table.put(bytes.slice(from, present));
+        if (existingBytes > 0) {
+            table.put(bytes.slice(from, existingBytes));
         }
         table.put((byte) key.length).put(key).put((byte) 'l').putLong(value);
         return replaced(Property.HEADERS, table.array());
     }
 
     /// Whether these bytes are somewhere in between.
-    private boolean holds(byte[] wanted, int from, int to) {
-        for (int at = from; at <= to - wanted.length; at++) {
-            int same = 0;
-            while (same < wanted.length && bytes.get(at + same) == wanted[same]) {
-                same++;
+    private boolean containsBytes(byte[] pattern, int from, int to) {
+        for (int at = from; at <= to - pattern.length; at++) {
+            int matched = 0;
+            while (matched < pattern.length && bytes.get(at + matched) == pattern[matched]) {
+                matched++;
             }
-            if (same == wanted.length) {
+            if (matched == pattern.length) {
                 return true;
             }
         }
@@ -273,7 +273,7 @@ public final class MessageProperties {
 
     /// The same properties with another text.
     public MessageProperties withText(Property property, String text) {
-        byte[] encoded = FieldTableCodec.shortString(text);
+        byte[] encoded = FieldTableCodec.shortStringBytes(text);
         return replaced(
                 property,
                 ByteBuffer.allocate(1 + encoded.length)
@@ -299,15 +299,15 @@ public final class MessageProperties {
         int from = start(property);
         int to = starts[property.ordinal() + 1];
         int flags = bytes.getShort(0) & 0xffff & ~property.flag();
-        byte[] middle = value == null ? new byte[0] : value;
-        ByteBuffer next = ByteBuffer.allocate(bytes.limit() - (to - from) + middle.length);
+        byte[] replacement = value == null ? new byte[0] : value;
+        ByteBuffer next = ByteBuffer.allocate(bytes.limit() - (to - from) + replacement.length);
         next.putShort((short) (value == null ? flags : flags | property.flag()));
-        next.put(bytes.slice(2, from - 2)).put(middle).put(bytes.slice(to, bytes.limit() - to));
-        int[] moved = starts.clone();
-        for (int i = property.ordinal() + 1; i < moved.length; i++) {
-            moved[i] += middle.length - (to - from);
+        next.put(bytes.slice(2, from - 2)).put(replacement).put(bytes.slice(to, bytes.limit() - to));
+        int[] newStarts = starts.clone();
+        for (int i = property.ordinal() + 1; i < newStarts.length; i++) {
+            newStarts[i] += replacement.length - (to - from);
         }
-        return new MessageProperties(next.flip(), moved);
+        return new MessageProperties(next.flip(), newStarts);
     }
 
     private int start(Property property) {
@@ -320,31 +320,31 @@ public final class MessageProperties {
 
     /// The properties in the order of their flags.
     public enum Property implements NumberedEnum {
-        CONTENT_TYPE(0, "content_type", Form.TEXT),
-        CONTENT_ENCODING(1, "content_encoding", Form.TEXT),
-        HEADERS(2, "headers", Form.TABLE),
-        DELIVERY_MODE(3, "delivery_mode", Form.OCTET),
-        PRIORITY(4, "priority", Form.OCTET),
-        CORRELATION_ID(5, "correlation_id", Form.TEXT),
-        REPLY_TO(6, "reply_to", Form.TEXT),
-        EXPIRATION(7, "expiration", Form.TEXT),
-        MESSAGE_ID(8, "message_id", Form.TEXT),
-        TIMESTAMP(9, "timestamp", Form.TIME),
-        TYPE(10, "type", Form.TEXT),
-        USER_ID(11, "user_id", Form.TEXT),
-        APP_ID(12, "app_id", Form.TEXT),
-        CLUSTER_ID(13, "cluster_id", Form.TEXT);
+        CONTENT_TYPE(0, "content_type", Encoding.TEXT),
+        CONTENT_ENCODING(1, "content_encoding", Encoding.TEXT),
+        HEADERS(2, "headers", Encoding.TABLE),
+        DELIVERY_MODE(3, "delivery_mode", Encoding.OCTET),
+        PRIORITY(4, "priority", Encoding.OCTET),
+        CORRELATION_ID(5, "correlation_id", Encoding.TEXT),
+        REPLY_TO(6, "reply_to", Encoding.TEXT),
+        EXPIRATION(7, "expiration", Encoding.TEXT),
+        MESSAGE_ID(8, "message_id", Encoding.TEXT),
+        TIMESTAMP(9, "timestamp", Encoding.TIME),
+        TYPE(10, "type", Encoding.TEXT),
+        USER_ID(11, "user_id", Encoding.TEXT),
+        APP_ID(12, "app_id", Encoding.TEXT),
+        CLUSTER_ID(13, "cluster_id", Encoding.TEXT);
 
         static final Property[] VALUES = values();
 
         private final int number;
-        private final String shown;
-        private final Form form;
+        private final String apiName;
+        private final Encoding encoding;
 
-        Property(int number, String shown, Form form) {
+        Property(int number, String apiName, Encoding encoding) {
             this.number = number;
-            this.shown = shown;
-            this.form = form;
+            this.apiName = apiName;
+            this.encoding = encoding;
         }
 
         @Override
@@ -353,12 +353,12 @@ public final class MessageProperties {
         }
 
         /// RabbitMQ's name, as its management API has it.
-        public String shown() {
-            return shown;
+        public String apiName() {
+            return apiName;
         }
 
-        public Form form() {
-            return form;
+        public Encoding encoding() {
+            return encoding;
         }
 
         int flag() {
@@ -366,7 +366,7 @@ public final class MessageProperties {
         }
 
         /// How a property is written.
-        public enum Form {
+        public enum Encoding {
             TEXT,
             TABLE,
             OCTET,

@@ -11,17 +11,17 @@ import java.nio.charset.StandardCharsets;
 /// @param sequence 0 and up; different for each message of the publisher
 public record PublishId(String publisher, long sequence) {
 
-    public static final String PUBLISHER = "x-deduplication-publisher";
-    public static final String SEQUENCE = "x-deduplication-sequence";
+    public static final String PUBLISHER_HEADER = "x-deduplication-publisher";
+    public static final String SEQUENCE_HEADER = "x-deduplication-sequence";
 
-    public static final int MAX_BYTES = 255;
+    public static final int MAX_PUBLISHER_BYTES = 255;
 
     /// What the headers say; `null` if there is neither of them.
     ///
     /// @throws FieldTableException if there is one of them only, or one has an impossible value
     public static @Nullable PublishId of(FieldTable headers) throws FieldTableException {
-        Object publisher = headers.get(PUBLISHER);
-        Object sequence = headers.get(SEQUENCE);
+        Object publisher = headers.get(PUBLISHER_HEADER);
+        Object sequence = headers.get(SEQUENCE_HEADER);
         if (publisher == null && sequence == null) {
             return null;
         }
@@ -29,20 +29,20 @@ public record PublishId(String publisher, long sequence) {
     }
 
     /// The headers of the message as queues keep it.
-    public static FieldTable without(FieldTable headers) {
-        return headers.without(PUBLISHER).without(SEQUENCE);
+    public static FieldTable stripHeaders(FieldTable headers) {
+        return headers.without(PUBLISHER_HEADER).without(SEQUENCE_HEADER);
     }
 
     private static String publisher(@Nullable Object value) throws FieldTableException {
         if (!(value instanceof String text)) {
             throw new FieldTableException(
-                    "header '%s' is %s, allowed: a text".formatted(PUBLISHER, shown(value)));
+                    "header '%s' is %s, allowed: a text".formatted(PUBLISHER_HEADER, describe(value)));
         }
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
-        if (bytes == 0 || bytes > MAX_BYTES) {
+        if (bytes == 0 || bytes > MAX_PUBLISHER_BYTES) {
             throw new FieldTableException(
                     "header '%s' has %d bytes, allowed: 1 to %d"
-                            .formatted(PUBLISHER, bytes, MAX_BYTES));
+                            .formatted(PUBLISHER_HEADER, bytes, MAX_PUBLISHER_BYTES));
         }
         return text;
     }
@@ -63,14 +63,14 @@ public record PublishId(String publisher, long sequence) {
             throw new FieldTableException(
                     "header '%s' is %s, allowed: a whole number from 0 to %d"
                             .formatted(
-                                    SEQUENCE,
-                                    number == null ? shown(value) : number,
+                                    SEQUENCE_HEADER,
+                                    number == null ? describe(value) : number,
                                     Long.MAX_VALUE));
         }
         return number;
     }
 
-    private static String shown(@Nullable Object value) {
-        return value == null ? "absent" : "of type " + FieldTypes.name(value);
+    private static String describe(@Nullable Object value) {
+        return value == null ? "absent" : "of type " + FieldTypeNames.name(value);
     }
 }

@@ -14,14 +14,14 @@ import java.nio.charset.StandardCharsets;
 public final class StoredMessage {
 
     private final ByteBuffer bytes;
-    private final int keyAt;
-    private final int propertiesAt;
+    private final int keyPosition;
+    private final int propertiesPosition;
 
     /// @param bytes the whole message from position to limit; not copied
     public StoredMessage(ByteBuffer bytes) {
         this.bytes = bytes.slice();
-        this.keyAt = 1 + (this.bytes.get(0) & 0xff);
-        this.propertiesAt = keyAt + 1 + (this.bytes.get(keyAt) & 0xff);
+        this.keyPosition = 1 + (this.bytes.get(0) & 0xff);
+        this.propertiesPosition = keyPosition + 1 + (this.bytes.get(keyPosition) & 0xff);
     }
 
     /// Bytes that a message takes.
@@ -37,7 +37,7 @@ public final class StoredMessage {
     }
 
     /// Writes everything in front of the body.
-    public static void writeHead(
+    public static void writePrefix(
             ByteBuffer target, byte[] exchange, byte[] routingKey, ByteBuffer properties) {
         target.put((byte) exchange.length).put(exchange);
         target.put((byte) routingKey.length).put(routingKey);
@@ -50,47 +50,47 @@ public final class StoredMessage {
     }
 
     public String exchange() {
-        return text(1, keyAt - 1);
+        return readString(1, keyPosition - 1);
     }
 
     public String routingKey() {
-        return text(keyAt + 1, propertiesAt - keyAt - 1);
+        return readString(keyPosition + 1, propertiesPosition - keyPosition - 1);
     }
 
     /// Exchange as a short string with its length in front, as AMQP writes it.
     public ByteBuffer exchangeBytes() {
-        return bytes.slice(0, keyAt);
+        return bytes.slice(0, keyPosition);
     }
 
     /// Routing key as a short string with its length in front.
     public ByteBuffer routingKeyBytes() {
-        return bytes.slice(keyAt, propertiesAt - keyAt);
+        return bytes.slice(keyPosition, propertiesPosition - keyPosition);
     }
 
     /// Properties as everybody may see them: without BCC.
     public ByteBuffer properties() {
-        return MessageProperties.visible(storedProperties());
+        return MessageProperties.stripBcc(storedProperties());
     }
 
     /// Properties as [MessageProperties#stored] made them.
     public ByteBuffer storedProperties() {
-        return bytes.slice(propertiesAt + Integer.BYTES, bytes.getInt(propertiesAt));
+        return bytes.slice(propertiesPosition + Integer.BYTES, bytes.getInt(propertiesPosition));
     }
 
     public int bodyBytes() {
-        return bytes.limit() - bodyAt();
+        return bytes.limit() - bodyPosition();
     }
 
     public ByteBuffer body() {
-        int at = bodyAt();
-        return bytes.slice(at, bytes.limit() - at);
+        int position = bodyPosition();
+        return bytes.slice(position, bytes.limit() - position);
     }
 
-    private int bodyAt() {
-        return propertiesAt + Integer.BYTES + bytes.getInt(propertiesAt);
+    private int bodyPosition() {
+        return propertiesPosition + Integer.BYTES + bytes.getInt(propertiesPosition);
     }
 
-    private String text(int at, int length) {
-        return StandardCharsets.UTF_8.decode(bytes.slice(at, length)).toString();
+    private String readString(int position, int length) {
+        return StandardCharsets.UTF_8.decode(bytes.slice(position, length)).toString();
     }
 }

@@ -14,9 +14,9 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.question.PeerRpc;
-import io.mainstay.messaging.api.MessageTraces;
+import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
-import io.mainstay.messaging.api.TopicRecords;
+import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 
@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 /// Messaging, as a part of the node: its topology in `meta`, what queues hold in the groups of the kinds `QUEUES` and `SCRATCH`.
 public final class MessagingDomain implements Domain {
 
-    private static final Duration READY = Duration.ofSeconds(60);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Setting CONSUMER_TIMEOUT =
             Setting.number(
@@ -65,7 +65,7 @@ public final class MessagingDomain implements Domain {
                 new MessagingService(
                         context.platform(),
                         Duration.ofMillis(context.settings().number(CONSUMER_TIMEOUT.key())),
-                        context.services().find(MessageTraces.class).orElse(null));
+                        context.services().find(MessageSpanFactory.class).orElse(null));
         this.totals = new MessagingTotals(messaging, context.platform().clock());
     }
 
@@ -98,7 +98,7 @@ public final class MessagingDomain implements Domain {
     }
 
     /// Whether no other node of the cluster is there.
-    private boolean isAlone() {
+    private boolean hasNoReachablePeer() {
         return context.services()
                 .find(ClusterManager.class)
                 .map(
@@ -111,7 +111,7 @@ public final class MessagingDomain implements Domain {
                 .orElse(true);
     }
 
-    private boolean areOthersAway() {
+    private boolean hasUnreachablePeer() {
         return context.services()
                 .find(ClusterManager.class)
                 .filter(cluster -> !cluster.describeUnreachable().isEmpty())
@@ -119,7 +119,7 @@ public final class MessagingDomain implements Domain {
     }
 
     /// Whether all nodes read a start that leaves to the others what is theirs.
-    private boolean mayTellOfOthers() {
+    private boolean supportsClusterAwareBoot() {
         return context.placement().placement().level() >= FormatLevel.AUTHORITIES;
     }
 
@@ -127,73 +127,73 @@ public final class MessagingDomain implements Domain {
     @Override
     public void start(RaftGroups groups) throws IOException, InterruptedException {
         TopologyService service = new TopologyService(groups.meta(), groups.nodeId(), topology);
-        FirstChange.make(
-                () -> service.begin(isAlone() || !mayTellOfOthers()),
-                READY,
-                this::areOthersAway,
+        StartupChangeRetrier.applyWithRetry(
+                () -> service.boot(hasNoReachablePeer() || !supportsClusterAwareBoot()),
+                STARTUP_TIMEOUT,
+                this::hasUnreachablePeer,
                 context.platform().clock());
         context.services()
                 .find(ClusterManager.class)
-                .ifPresent(cluster -> service.spread(() -> others(cluster)));
-        context.services().find(PeerCalls.class).ifPresent(calls -> reach(calls, groups.nodeId()));
-        if (!messaging.start(groups, service, topology::onChange, READY)) {
+                .ifPresent(cluster -> service.enableClusterPlacement(() -> reachableNodes(cluster)));
+        context.services().find(PeerCalls.class).ifPresent(calls -> connectToPeers(calls, groups.nodeId()));
+        if (!messaging.start(groups, service, topology::addWatcher, STARTUP_TIMEOUT)) {
             throw new IOException(
-                    "the queues were not ready within " + READY.toSeconds() + " s: see the log");
+                    "the queues were not ready within " + STARTUP_TIMEOUT.toSeconds() + " s: see the log");
         }
         NodeServices services = context.services();
-        services.find(PeerRpc.class).ifPresent(messaging::share);
+        services.find(PeerRpc.class).ifPresent(messaging::startClusterSync);
         // The log starts after messaging.
-        messaging.topics().from(() -> services.find(TopicRecords.class).orElse(null));
+        messaging.topics().setRecordAccess(() -> services.find(TopicRecordAccess.class).orElse(null));
         services.register(Messaging.class, messaging);
         context.services().register(MessagingTotals.class, totals);
     }
 
     /// Nodes that were members and do not come back.
-    private static Set<Integer> removed(ClusterManager cluster) {
+    private static Set<Integer> removedNodes(ClusterManager cluster) {
         Set<Integer> former = new TreeSet<>(cluster.members().former().keySet());
         former.removeAll(cluster.members().byNode().keySet());
         return former;
     }
 
-    private static Set<Integer> others(ClusterManager cluster) {
+    private static Set<Integer> reachableNodes(ClusterManager cluster) {
         return cluster.members().byNode().keySet().stream()
                 .filter(cluster::isReachable)
                 .collect(Collectors.toSet());
     }
 
-    private void reach(PeerCalls calls, int self) {
+    private void connectToPeers(PeerCalls calls, int self) {
         Optional<ClusterManager> cluster = context.services().find(ClusterManager.class);
-        messaging.reach(
+        messaging.connectToPeers(
                 calls,
                 CallKind.QUEUES,
-                () -> cluster.map(known -> known.members().byNode().keySet()).orElse(Set.of()),
+                () -> cluster.map(present -> present.members().byNode().keySet()).orElse(Set.of()),
                 self,
-                node -> cluster.map(known -> known.isReachable(node)).orElse(false),
-                node -> cluster.map(known -> known.nameOf(node)).orElse("" + node),
+                node -> cluster.map(present -> present.isReachable(node)).orElse(false),
+                node -> cluster.map(present -> present.nameOf(node)).orElse("" + node),
                 Duration.ofMillis(context.settings().number(LEADER_TIMEOUT.key())));
-        cluster.ifPresent(known -> messaging.forgetQueuesOf(() -> removed(known)));
+        cluster.ifPresent(present -> messaging.startOrphanedQueueCleanup(() -> removedNodes(present)));
     }
 
     @Override
     public void registerMetrics(MetricRegistry meters) {
-        MessagingFigures.register(messaging, totals, meters);
+        MessagingMetrics.register(messaging, totals, meters);
     }
 
     @Override
     public Map<String, Object> overview() {
-        MessagingTotals.Now now = totals.now();
+        MessagingTotals.Totals current = totals.compute();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("connections", messaging.clients().connections().size());
-        fields.put("queues", now.queues());
-        fields.put("consumers", now.consumers());
-        fields.put("ready", now.ready());
-        fields.put("unacked", now.unacked());
-        fields.put("bytes", now.bytes());
-        fields.put("published", now.counts().published());
-        fields.put("delivered", now.counts().delivered());
-        fields.put("acked", now.counts().acked());
-        fields.put("redelivered", now.counts().redelivered());
-        fields.put("duplicates", now.counts().duplicates());
+        fields.put("queues", current.queues());
+        fields.put("consumers", current.consumers());
+        fields.put("ready", current.ready());
+        fields.put("unacked", current.unacked());
+        fields.put("bytes", current.bytes());
+        fields.put("published", current.counts().published());
+        fields.put("delivered", current.counts().delivered());
+        fields.put("acked", current.counts().acked());
+        fields.put("redelivered", current.counts().redelivered());
+        fields.put("duplicates", current.counts().duplicates());
         return fields;
     }
 

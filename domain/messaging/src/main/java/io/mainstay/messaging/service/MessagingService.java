@@ -12,13 +12,13 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.question.PeerRpc;
-import io.mainstay.messaging.api.Clients;
-import io.mainstay.messaging.api.FarReplies;
+import io.mainstay.messaging.api.ClientConnections;
+import io.mainstay.messaging.api.DirectReplyForwarder;
 import io.mainstay.messaging.api.MessageCounts;
-import io.mainstay.messaging.api.MessageTraces;
+import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.OutgoingMessage;
-import io.mainstay.messaging.api.QueuePlace;
+import io.mainstay.messaging.api.QueuePlacement;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueStats;
@@ -27,24 +27,24 @@ import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
-import io.mainstay.messaging.api.Traffic;
+import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.queue.command.QueueCommand;
-import io.mainstay.messaging.queue.flow.FlowingQueues;
-import io.mainstay.messaging.queue.ingress.Ingress;
-import io.mainstay.messaging.queue.ingress.ProposalBuffers;
-import io.mainstay.messaging.queue.ingress.Uploads;
-import io.mainstay.messaging.queue.leader.Dispatcher;
-import io.mainstay.messaging.queue.leader.DispatcherPort;
+import io.mainstay.messaging.queue.flow.ThrottledQueues;
+import io.mainstay.messaging.queue.ingress.QueueIngress;
+import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
+import io.mainstay.messaging.queue.ingress.UploadIdGenerator;
+import io.mainstay.messaging.queue.leader.QueueDispatcher;
+import io.mainstay.messaging.queue.leader.DispatcherContext;
 import io.mainstay.messaging.queue.leader.LeaderSession;
-import io.mainstay.messaging.queue.leader.LocalSession;
-import io.mainstay.messaging.queue.remote.QueueFigures;
-import io.mainstay.messaging.queue.session.GroupDoors;
-import io.mainstay.messaging.queue.session.Session;
+import io.mainstay.messaging.queue.leader.LocalQueueSession;
+import io.mainstay.messaging.queue.remote.QueueStatsPage;
+import io.mainstay.messaging.queue.session.QueueGroupAccess;
+import io.mainstay.messaging.queue.session.RoutingQueueSession;
 import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.queue.state.QueueMemory;
-import io.mainstay.messaging.service.HostedQueues.Door;
-import io.mainstay.messaging.topic.TopicStreams;
+import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
+import io.mainstay.messaging.topic.TopicStreamService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
@@ -74,65 +74,65 @@ import java.util.function.Supplier;
 
 /// [Messaging] over the raft groups: a machine, an [Ingress] and a [Dispatcher] for each that holds queues.
 public final class MessagingService
-        implements Messaging, DispatcherPort, GroupDoors, AutoCloseable {
+        implements Messaging, DispatcherContext, QueueGroupAccess, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MessagingService.class);
 
     /// How exact time to live, delays and time-outs are.
     private static final Duration TICK = Duration.ofMillis(10);
 
-    private static final Duration RESTING = Duration.ofMillis(Dispatcher.RESTING_MS);
+    private static final Duration IDLE_TICK = Duration.ofMillis(QueueDispatcher.IDLE_TICK_MS);
 
     /// How old numbers of queues on other nodes may be.
-    private static final Duration FIGURES = Duration.ofSeconds(2);
+    private static final Duration STATS_POLL_INTERVAL = Duration.ofSeconds(2);
 
     /// How often it is looked for queues that are lost with their node.
-    private static final Duration LOST = Duration.ofSeconds(5);
+    private static final Duration ORPHAN_CHECK_INTERVAL = Duration.ofSeconds(5);
 
     /// Threads that read.
-    private static final int READERS = 2;
+    private static final int READER_THREADS = 2;
 
     private final Platform platform;
     private final long consumerTimeoutMs;
 
     /// What all queues may take before they keep less in the heap: a sixteenth of it.
-    private static final long QUEUE_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    private static final long QUEUE_MEMORY_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
-    private final QueueMemory memory = new QueueMemory(QUEUE_BYTES);
+    private final QueueMemory memory = new QueueMemory(QUEUE_MEMORY_BYTES);
     private final Map<Integer, QueueMachine> machines = new ConcurrentHashMap<>();
 
-    private final HostedQueues hosted = new HostedQueues();
+    private final HostedQueueGroups hosted = new HostedQueueGroups();
 
     /// Raft groups whose [clients][HostedQueues.Door#clients] write through whoever leads them.
-    private final Set<Integer> moved = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> forwardingGroups = ConcurrentHashMap.newKeySet();
 
     private final Map<Long, QueueStats> stats = new ConcurrentHashMap<>();
-    private final CountedMessages counted = new CountedMessages();
-    private final Traffic traffic = new Traffic();
-    private final ConnectedClients clients = new ConnectedClients(this::topologyView, traffic);
-    private final TopologyFollower followed = new TopologyFollower(hosted, clients, traffic);
-    private final FlowingQueues flowing = new FlowingQueues();
-    private final @Nullable MessageTraces traces;
-    private final TopicStreams topics;
+    private final MessageCountAccumulator messageCounts = new MessageCountAccumulator();
+    private final TrafficCounters traffic = new TrafficCounters();
+    private final ClientConnectionTracker clients = new ClientConnectionTracker(this::topologyView, traffic);
+    private final TopologyChangeNotifier topologyNotifier = new TopologyChangeNotifier(hosted, clients, traffic);
+    private final ThrottledQueues flowing = new ThrottledQueues();
+    private final @Nullable MessageSpanFactory tracer;
+    private final TopicStreamService topics;
     private volatile @Nullable Topology topology;
-    private volatile Neighbours nodes = Neighbours.NONE;
+    private volatile MessagingClusterView nodes = MessagingClusterView.NONE;
 
     /// Terms in which this node leads groups.
     private final Map<Integer, Integer> terms = new ConcurrentHashMap<>();
 
     /// Read messages from the disk which are no longer in memory. Each queue asks for one piece at a time, a stream for two, so what waits there is bounded
     /// by the number of queues.
-    private volatile @Nullable OtherNodes others;
+    private volatile @Nullable RemoteQueueService remoteQueues;
 
     private @Nullable WorkerPool readers;
 
     private volatile Threads.@Nullable Ticker ticker;
 
-    private volatile @Nullable FarFigures farFigures;
-    private final StreamReaders readersHere = new StreamReaders();
-    private volatile FarReplies replies = FarReplies.NONE;
-    private Threads.@Nullable Handle figuresTicker;
-    private Threads.@Nullable Handle lostTicker;
+    private volatile @Nullable RemoteQueueStatsCache remoteStats;
+    private final StreamReaderStats streamReaderStats = new StreamReaderStats();
+    private volatile DirectReplyForwarder replyForwarder = DirectReplyForwarder.NONE;
+    private Threads.@Nullable Handle statsTicker;
+    private Threads.@Nullable Handle orphanTicker;
 
     /// Without traces. See the other constructor.
     public MessagingService(Platform platform, Duration consumerTimeout) {
@@ -142,16 +142,16 @@ public final class MessagingService
     /// @param consumerTimeout how long a consumer may keep a delivery unsettled, for queues that do not say so themselves; zero: for ever
     /// @param traces `null`: nothing is traced
     public MessagingService(
-            Platform platform, Duration consumerTimeout, @Nullable MessageTraces traces) {
+            Platform platform, Duration consumerTimeout, @Nullable MessageSpanFactory tracer) {
         this.platform = platform;
-        this.traces = traces;
-        this.topics = new TopicStreams(platform.clock());
+        this.tracer = tracer;
+        this.topics = new TopicStreamService(platform.clock());
         this.consumerTimeoutMs = consumerTimeout.toMillis();
     }
 
-    private String nameOf(long queue) {
-        Topology served = topology;
-        QueueView view = served == null ? null : served.view().queue(queue);
+    private String describeQueue(long queue) {
+        Topology localTopology = topology;
+        QueueView view = localTopology == null ? null : localTopology.view().queue(queue);
         return view == null
                 ? "queue with id " + queue
                 : "queue '%s' in vhost '%s'".formatted(view.name(), view.vhost());
@@ -159,12 +159,12 @@ public final class MessagingService
 
     /// The state machine of a group with queues.
     public QueueMachine machineFor(GroupInfo group) {
-        return machines.computeIfAbsent(group.id(), this::machine);
+        return machines.computeIfAbsent(group.id(), this::newMachine);
     }
 
-    private QueueMachine machine(int group) {
+    private QueueMachine newMachine(int group) {
         QueueMachine machine = new QueueMachine(new FileBlockStore(platform, group), memory);
-        machine.names(this::nameOf);
+        machine.setQueueNames(this::describeQueue);
         return machine;
     }
 
@@ -174,35 +174,35 @@ public final class MessagingService
     /// @return false if the queues of groups that are led here could not be taken over within `most`
     public boolean start(
             RaftGroups all,
-            Topology served,
-            Consumer<TopologyMachine.Watcher> onTopology,
-            Duration most)
+            Topology localTopology,
+            Consumer<TopologyMachine.Watcher> registerWatcher,
+            Duration timeout)
             throws InterruptedException {
-        topology = served;
+        topology = localTopology;
         List<RaftGroup> groups =
                 all.hosted().stream().filter(group -> machines.containsKey(group.id())).toList();
-        all.removedGroupIds().forEach(this::forgetIndexes);
-        readers = new WorkerPool(platform.threads(), "mainstay-reader", READERS);
-        ProposalBuffers buffers = new ProposalBuffers();
-        Uploads uploads = new Uploads(platform.random().nextLong());
-        List<Door> doors = new ArrayList<>();
+        all.removedGroupIds().forEach(this::deleteIndexFiles);
+        readers = new WorkerPool(platform.threads(), "mainstay-reader", READER_THREADS);
+        ProposalBufferPool buffers = new ProposalBufferPool();
+        UploadIdGenerator uploads = new UploadIdGenerator(platform.random().nextLong());
+        List<HostedQueueGroup> hostedGroups = new ArrayList<>();
         for (RaftGroup group : groups) {
-            Dispatcher dispatcher = new Dispatcher(group, machineFor(group.info()), this);
-            TopologyFirst leadership =
-                    new TopologyFirst(all.meta(), group, new Leadership(group.id(), dispatcher));
-            doors.add(
-                    new Door(
+            QueueDispatcher dispatcher = new QueueDispatcher(group, machineFor(group.info()), this);
+            TopologyReadBarrier readBarrier =
+                    new TopologyReadBarrier(all.meta(), group, new QueueLeadershipListener(group.id(), dispatcher));
+            hostedGroups.add(
+                    new HostedQueueGroup(
                             group,
-                            new Ingress(leadership, buffers, uploads),
-                            new Ingress(leadership, buffers, uploads),
+                            new QueueIngress(readBarrier, buffers, uploads),
+                            new QueueIngress(readBarrier, buffers, uploads),
                             dispatcher,
-                            leadership));
+                            readBarrier));
         }
-        hosted.open(doors);
-        ticker = platform.threads().every("mainstay-queue-timer", TICK, RESTING, this::tick);
-        CountDownLatch begun = new CountDownLatch(groups.size());
-        all.meta().execute(() -> begin(groups, served, onTopology, begun), () -> {});
-        return begun.await(most.toNanos(), TimeUnit.NANOSECONDS);
+        hosted.register(hostedGroups);
+        ticker = platform.threads().every("mainstay-queue-timer", TICK, IDLE_TICK, this::tick);
+        CountDownLatch ready = new CountDownLatch(groups.size());
+        all.meta().execute(() -> attachListeners(groups, localTopology, registerWatcher, ready), () -> {});
+        return ready.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /// Reaches queues that lie with other nodes from here on, and serves those that ask for this node's. Before the start.
@@ -213,86 +213,86 @@ public final class MessagingService
     /// @param reached whether a node can be
     /// @param named what people call a node
     /// @param patience how long clients wait for a queue that nobody leads
-    void reach(
+    void connectToPeers(
             PeerCalls calls,
             CallKind kind,
             Supplier<Set<Integer>> nodes,
             int self,
-            IntPredicate reached,
-            IntFunction<String> named,
-            Duration patience) {
-        Neighbours known = new Neighbours(self, nodes, reached, named);
-        this.nodes = known;
-        OtherNodes elsewhere =
-                new OtherNodes(
+            IntPredicate reachable,
+            IntFunction<String> nodeNames,
+            Duration timeout) {
+        MessagingClusterView current = new MessagingClusterView(self, nodes, reachable, nodeNames);
+        this.nodes = current;
+        RemoteQueueService remote =
+                new RemoteQueueService(
                         self,
                         calls,
                         kind,
-                        new OwnQueues(hosted, followed, this::topologyView),
-                        new QueueLeaders(hosted, known, this::topologyView),
-                        () -> known.isAlone() ? Set.of() : nodes.get(),
-                        patience,
+                        new LocalQueueProvider(hosted, topologyNotifier, this::topologyView),
+                        new QueueLeaderLocator(hosted, current, this::topologyView),
+                        () -> current.isSingleNode() ? Set.of() : nodes.get(),
+                        timeout,
                         platform);
-        elsewhere.hurryBy(this::hurry);
-        others = elsewhere;
+        remote.setTickRequester(this::requestTick);
+        remoteQueues = remote;
     }
 
     /// Knows numbers of queues that other nodes lead from here on, and tells those of its own; changes of the topology are answered when all show them. After the start.
-    void share(PeerRpc questions) {
-        replies = new PassedReplies(questions, platform.random().nextLong());
-        clients.know(new FarClients(questions, clients, nodes.reached(), nodes.names()));
-        TopologyEverywhere shared = new TopologyEverywhere(topology(), questions, nodes.reached());
-        topology = shared;
-        followed.share(shared);
-        FarFigures figures = new FarFigures(questions, QueueFigures.LED, this::ownStats);
-        farFigures = figures;
-        FarFigures ofReaders = readersHere.share(questions);
-        figuresTicker =
+    void startClusterSync(PeerRpc rpc) {
+        replyForwarder = new RpcDirectReplyForwarder(rpc, platform.random().nextLong());
+        clients.setRemoteConnections(new RemoteClientConnections(rpc, clients, nodes.reachable(), nodes.nodeNames()));
+        ClusterWideTopology clusterTopology = new ClusterWideTopology(topology(), rpc, nodes.reachable());
+        topology = clusterTopology;
+        topologyNotifier.setClusterTopology(clusterTopology);
+        RemoteQueueStatsCache queueStats = new RemoteQueueStatsCache(rpc, QueueStatsPage.LEADER_STATS, this::leaderStats);
+        remoteStats = queueStats;
+        RemoteQueueStatsCache readerStats = streamReaderStats.startClusterSync(rpc);
+        statsTicker =
                 platform.threads()
                         .every(
                                 "mainstay-far-figures",
-                                FIGURES,
+                                STATS_POLL_INTERVAL,
                                 () -> {
-                                    figures.refresh();
-                                    ofReaders.refresh();
+                                    queueStats.refresh();
+                                    readerStats.refresh();
                                 });
     }
 
     /// Streams that show topics.
-    TopicStreams topics() {
+    TopicStreamService topics() {
         return topics;
     }
 
     /// Deletes queues whose only copy was on a node that does not come back.
     ///
     /// @param removed raft ids of those nodes
-    void forgetQueuesOf(Supplier<Set<Integer>> removed) {
-        LostQueues lost = new LostQueues(removed, this::topologyView, this::deleteQueue);
-        lostTicker = platform.threads().every("mainstay-lost-queues", LOST, lost::look);
+    void startOrphanedQueueCleanup(Supplier<Set<Integer>> removedNodes) {
+        OrphanedQueueCleanup cleanup = new OrphanedQueueCleanup(removedNodes, this::topologyView, this::deleteQueue);
+        orphanTicker = platform.threads().every("mainstay-lost-queues", ORPHAN_CHECK_INTERVAL, cleanup::deleteOrphanedQueues);
     }
 
-    private SortedMap<Long, QueueStats> ownStats() {
-        SortedMap<Long, QueueStats> own = new TreeMap<>();
+    private SortedMap<Long, QueueStats> leaderStats() {
+        SortedMap<Long, QueueStats> local = new TreeMap<>();
         TopologyView view = topologyView();
         stats.forEach(
-                (id, known) -> {
+                (id, current) -> {
                     QueueView queue = view.queue(id);
-                    if (queue != null && hosted.leads(queue.group())) {
-                        own.put(id, known);
+                    if (queue != null && hosted.isLeaderOf(queue.group())) {
+                        local.put(id, current);
                     }
                 });
         // The queues of delayed exchanges cannot be looked up by id.
         for (VhostView vhost : view.vhosts()) {
             for (QueueView queue : vhost.delayQueues()) {
-                if (hosted.leads(queue.group())) {
-                    own.put(queue.id(), stats.getOrDefault(queue.id(), QueueStats.NONE));
+                if (hosted.isLeaderOf(queue.group())) {
+                    local.put(queue.id(), stats.getOrDefault(queue.id(), QueueStats.NONE));
                 }
             }
         }
-        return own;
+        return local;
     }
 
-    private void forgetIndexes(int group) {
+    private void deleteIndexFiles(int group) {
         try {
             FileBlockStore.deleteAll(platform.disk(), group);
         } catch (IOException e) {
@@ -303,28 +303,28 @@ public final class MessagingService
     }
 
     /// Apply thread: from here on no change of the topology is missed.
-    private void begin(
+    private void attachListeners(
             Collection<RaftGroup> groups,
-            Topology served,
-            Consumer<TopologyMachine.Watcher> onTopology,
-            CountDownLatch begun) {
-        followed.begin(served.view());
-        onTopology.accept(followed);
+            Topology localTopology,
+            Consumer<TopologyMachine.Watcher> registerWatcher,
+            CountDownLatch ready) {
+        topologyNotifier.initialize(localTopology.view());
+        registerWatcher.accept(topologyNotifier);
         for (RaftGroup group : groups) {
-            Dispatcher dispatcher = dispatcher(group.id());
-            machineFor(group.info()).listener(dispatcher);
-            TopologyFirst leadership = hosted.get(group.id()).leadership();
-            group.addListener(leadership);
+            QueueDispatcher dispatcher = dispatcher(group.id());
+            machineFor(group.info()).setListener(dispatcher);
+            TopologyReadBarrier readBarrier = hosted.get(group.id()).readBarrier();
+            group.addListener(readBarrier);
             // Behind the listener's first word.
-            group.execute(() -> leadership.whenSettled(begun::countDown), begun::countDown);
+            group.execute(() -> readBarrier.whenReadyOrNotLeader(ready::countDown), ready::countDown);
         }
     }
 
-    private final class Leadership implements RaftGroup.LeadershipListener {
+    private final class QueueLeadershipListener implements RaftGroup.LeadershipListener {
         private final int group;
-        private final Dispatcher dispatcher;
+        private final QueueDispatcher dispatcher;
 
-        Leadership(int group, Dispatcher dispatcher) {
+        QueueLeadershipListener(int group, QueueDispatcher dispatcher) {
             this.group = group;
             this.dispatcher = dispatcher;
         }
@@ -332,57 +332,57 @@ public final class MessagingService
         @Override
         public void onLeadershipGained(int term) {
             terms.put(group, term);
-            dispatcher.gained();
+            dispatcher.onLeadershipGained();
         }
 
         @Override
         public void onLeadershipLost(int term) {
-            dispatcher.lost();
-            OtherNodes elsewhere = others;
-            if (elsewhere != null) {
-                elsewhere.lost(group);
+            dispatcher.onLeadershipLost();
+            RemoteQueueService remote = remoteQueues;
+            if (remote != null) {
+                remote.onLeadershipLost(group);
             }
         }
     }
 
     @Override
-    public boolean awaitClaims(int group, Runnable then) {
-        hurry();
-        OtherNodes elsewhere = others;
-        return elsewhere != null
-                && elsewhere.awaitClaims(group, terms.getOrDefault(group, 0), then);
+    public boolean awaitUnackedRecovery(int group, Runnable then) {
+        requestTick();
+        RemoteQueueService remote = remoteQueues;
+        return remote != null
+                && remote.awaitUnackedRecovery(group, terms.getOrDefault(group, 0), then);
     }
 
     /// Whether there is more to do soon.
     private boolean tick() {
         boolean busy = false;
-        for (Door door : hosted.all()) {
-            door.leadership().tick();
-            busy |= door.dispatcher().tick();
+        for (HostedQueueGroup hostedGroup : hosted.all()) {
+            hostedGroup.readBarrier().tick();
+            busy |= hostedGroup.dispatcher().tick();
         }
-        OtherNodes elsewhere = others;
-        if (elsewhere != null) {
-            busy |= elsewhere.tick();
-            if (!nodes.isAlone()) {
-                hosted.all().forEach(door -> letMove(door, elsewhere));
+        RemoteQueueService remote = remoteQueues;
+        if (remote != null) {
+            busy |= remote.tick();
+            if (!nodes.isSingleNode()) {
+                hosted.all().forEach(hostedGroup -> enableLeaderForwarding(hostedGroup, remote));
             }
         }
         return busy;
     }
 
     @Override
-    public void hurry() {
-        Threads.Ticker ticking = ticker;
-        if (ticking != null) {
-            ticking.wakeUp();
+    public void requestTick() {
+        Threads.Ticker currentTicker = ticker;
+        if (currentTicker != null) {
+            currentTicker.wakeUp();
         }
     }
 
     /// As soon as others can lead the group its clients write as if another one did: then a change of the leader is no event.
-    private void letMove(Door door, OtherNodes elsewhere) {
-        int group = door.id();
-        if (!isOwn(group) && moved.add(group)) {
-            door.clients().moveTo(elsewhere.log(group));
+    private void enableLeaderForwarding(HostedQueueGroup hostedGroup, RemoteQueueService remote) {
+        int group = hostedGroup.id();
+        if (!isLocalOnly(group) && forwardingGroups.add(group)) {
+            hostedGroup.clientIngress().switchLog(remote.log(group));
         }
     }
 
@@ -394,66 +394,66 @@ public final class MessagingService
     }
 
     @Override
-    public Clients clients() {
+    public ClientConnections clients() {
         return clients;
     }
 
     @Override
-    public Traffic traffic() {
+    public TrafficCounters traffic() {
         return traffic;
     }
 
     @Override
-    public QueueSession open(Executor executor, String name) {
-        return topics.over(new Session(this, executor), executor);
+    public QueueSession openSession(Executor executor, String name) {
+        return topics.wrap(new RoutingQueueSession(this, executor), executor);
     }
 
     @Override
     public QueueStats stats(QueueView queue) {
-        QueueStats ofTopic = topics.stats(queue);
-        if (ofTopic != null) {
-            return ofTopic;
+        QueueStats topicStats = topics.stats(queue);
+        if (topicStats != null) {
+            return topicStats;
         }
-        FarFigures elsewhere = hosted.leads(queue.group()) ? null : farFigures;
-        QueueStats told = elsewhere == null ? null : elsewhere.of(queue.id());
-        QueueStats led = told == null ? stats.getOrDefault(queue.id(), QueueStats.NONE) : told;
-        return queue.type() == QueueView.Type.STREAM ? readersHere.addTo(queue.id(), led) : led;
+        RemoteQueueStatsCache remote = hosted.isLeaderOf(queue.group()) ? null : remoteStats;
+        QueueStats reported = remote == null ? null : remote.find(queue.id());
+        QueueStats atLeader = reported == null ? stats.getOrDefault(queue.id(), QueueStats.NONE) : reported;
+        return queue.type() == QueueView.Type.STREAM ? streamReaderStats.addTo(queue.id(), atLeader) : atLeader;
     }
 
     @Override
     public Map<QueueView.Type, MessageCounts> counts() {
-        return counted.now();
+        return messageCounts.snapshot();
     }
 
     @Override
-    public boolean isUp(QueueView queue) {
-        Door door = hosted.find(queue.group());
-        OtherNodes elsewhere = others;
-        return door != null && door.dispatcher().leading()
-                || elsewhere != null && elsewhere.reaches(queue.group());
+    public boolean isAvailable(QueueView queue) {
+        HostedQueueGroup hostedGroup = hosted.find(queue.group());
+        RemoteQueueService remote = remoteQueues;
+        return hostedGroup != null && hostedGroup.dispatcher().isLeader()
+                || remote != null && remote.isLeaderReachable(queue.group());
     }
 
     @Override
-    public @Nullable QueuePlace place(QueueView queue) {
-        Door door = hosted.find(queue.group());
-        int home = GroupKind.ownerNode(queue.group());
-        if (nodes.isAlone() || door == null && home < 0) {
+    public @Nullable QueuePlacement placement(QueueView queue) {
+        HostedQueueGroup hostedGroup = hosted.find(queue.group());
+        int hostNode = GroupKind.ownerNode(queue.group());
+        if (nodes.isSingleNode() || hostedGroup == null && hostNode < 0) {
             return null;
         }
-        GroupStatus status = door == null ? null : door.group().status();
+        GroupStatus status = hostedGroup == null ? null : hostedGroup.group().status();
         return status == null
-                ? nodes.place(List.of(home), home)
-                : nodes.place(status.voters(), status.leader());
+                ? nodes.placement(List.of(hostNode), hostNode)
+                : nodes.placement(status.voters(), status.leader());
     }
 
     @Override
-    public FarReplies replies() {
-        return replies;
+    public DirectReplyForwarder replyForwarder() {
+        return replyForwarder;
     }
 
     @Override
-    public @Nullable MessageTraces traces() {
-        return traces;
+    public @Nullable MessageSpanFactory tracer() {
+        return tracer;
     }
 
     // --- for dispatchers and sessions ------------------------------------------------------------
@@ -464,7 +464,7 @@ public final class MessagingService
     }
 
     @Override
-    public FlowingQueues flowing() {
+    public ThrottledQueues throttledQueues() {
         return flowing;
     }
 
@@ -480,13 +480,13 @@ public final class MessagingService
 
     @Override
     public Collection<QueueView> queuesOf(int group) {
-        return followed.queuesOf(group);
+        return topologyNotifier.queuesOf(group);
     }
 
     @Override
-    public void control(
+    public void proposeControl(
             int group, List<QueueCommand> commands, Durability level, Consumer<ProposalOutcome> done) {
-        hosted.get(group).ingress().control(commands, level, done);
+        hosted.get(group).leaderIngress().proposeControl(commands, level, done);
     }
 
     @Override
@@ -494,20 +494,20 @@ public final class MessagingService
             OutgoingMessage message,
             List<QueueView> targets,
             PublishListener listener,
-            Dispatcher dispatcher) {
-        QueueSession session = publisher(dispatcher);
+            QueueDispatcher dispatcher) {
+        QueueSession session = openPublishSession(dispatcher);
         session.publish(message, targets, listener, 0);
         session.flush();
     }
 
     @Override
-    public boolean awaitTaken(int group, Runnable then) {
-        return hosted.get(group).clients().awaitTaken(then);
+    public boolean awaitPendingPublishes(int group, Runnable then) {
+        return hosted.get(group).clientIngress().awaitPendingPublishes(then);
     }
 
     @Override
-    public QueueSession publisher(Dispatcher dispatcher) {
-        return topics.over(new Session(this, dispatcher::submit), dispatcher::submit);
+    public QueueSession openPublishSession(QueueDispatcher dispatcher) {
+        return topics.wrap(new RoutingQueueSession(this, dispatcher::submit), dispatcher::submit);
     }
 
     @Override
@@ -535,85 +535,85 @@ public final class MessagingService
     }
 
     @Override
-    public void read(Runnable work) {
+    public void executeRead(Runnable work) {
         Check.present(readers, "messaging is asked before its start").submit(work);
     }
 
     @Override
-    public void stats(QueueView queue, QueueStats now) {
+    public void reportStats(QueueView queue, QueueStats now) {
         QueueStats before = stats.put(queue.id(), now);
-        counted.add(queue.type(), now, before == null ? QueueStats.NONE : before);
+        messageCounts.add(queue.type(), now, before == null ? QueueStats.NONE : before);
     }
 
     @Override
-    public void readHere(QueueView stream, QueueStats readers) {
+    public void reportReplicaStats(QueueView stream, QueueStats readers) {
         if (topologyView().queue(stream.id()) == null) {
-            readersHere.forget(stream.id());
+            streamReaderStats.remove(stream.id());
         } else {
-            counted.add(stream.type(), readers, readersHere.put(stream.id(), readers));
+            messageCounts.add(stream.type(), readers, streamReaderStats.put(stream.id(), readers));
         }
     }
 
     @Override
-    public void forget(long queue) {
+    public void removeStats(long queue) {
         stats.remove(queue);
     }
 
     @Override
-    public LeaderSession leader(int group, Executor executor) {
-        OtherNodes elsewhere = others;
-        if (elsewhere != null && !isOwn(group)) {
-            return elsewhere.leader(group, executor);
+    public LeaderSession openLeaderSession(int group, Executor executor) {
+        RemoteQueueService remote = remoteQueues;
+        if (remote != null && !isLocalOnly(group)) {
+            return remote.openLeaderSession(group, executor);
         }
-        LocalSession here =
-                new LocalSession(hosted.get(group).ingress(), dispatcher(group), executor);
-        return elsewhere == null || GroupKind.ownerNode(group) > 0
-                ? here
-                : elsewhere.leader(group, here, executor, () -> nodes.isAlone());
+        LocalQueueSession localSession =
+                new LocalQueueSession(hosted.get(group).leaderIngress(), dispatcher(group), executor);
+        return remote == null || GroupKind.ownerNode(group) > 0
+                ? localSession
+                : remote.openLeaderSession(group, localSession, executor, () -> nodes.isSingleNode());
     }
 
     @Override
-    public boolean isLedElsewhere(int group) {
+    public boolean hasRemoteLeader(int group) {
         GroupStatus status = hosted.get(group).group().status();
         return status.role() == RaftGroup.Role.FOLLOWER && status.leader() != nodes.self();
     }
 
     /// Who gives away what the queues of a raft group of this node hold.
-    public Dispatcher dispatcher(int group) {
+    public QueueDispatcher dispatcher(int group) {
         return hosted.get(group).dispatcher();
     }
 
     @Override
-    public Ingress ingress(int group) {
-        OtherNodes elsewhere = others;
-        return elsewhere == null || isOwn(group)
-                ? hosted.get(group).clients()
-                : elsewhere.ingress(group);
+    public QueueIngress ingress(int group) {
+        RemoteQueueService remote = remoteQueues;
+        return remote == null || isLocalOnly(group)
+                ? hosted.get(group).clientIngress()
+                : remote.ingress(group);
     }
 
     /// Whether only this node can lead it.
-    private boolean isOwn(int group) {
-        Door door = hosted.find(group);
-        return door != null
+    private boolean isLocalOnly(int group) {
+        HostedQueueGroup hostedGroup = hosted.find(group);
+        return hostedGroup != null
                 && (GroupKind.ownerNode(group) > 0
-                        || nodes.isAlone()
-                        || door.group().status().voters().equals(List.of(nodes.self())));
+                        || nodes.isSingleNode()
+                        || hostedGroup.group().status().voters().equals(List.of(nodes.self())));
     }
 
     @Override
     public void close() {
-        Threads.Ticker ticking = ticker;
-        if (ticking != null) {
-            ticking.close();
+        Threads.Ticker currentTicker = ticker;
+        if (currentTicker != null) {
+            currentTicker.close();
         }
-        if (figuresTicker != null) {
-            figuresTicker.close();
+        if (statsTicker != null) {
+            statsTicker.close();
         }
-        if (lostTicker != null) {
-            lostTicker.close();
+        if (orphanTicker != null) {
+            orphanTicker.close();
         }
-        if (others != null) {
-            others.close();
+        if (remoteQueues != null) {
+            remoteQueues.close();
         }
         if (readers != null) {
             readers.close();

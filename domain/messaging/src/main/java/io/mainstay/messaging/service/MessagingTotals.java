@@ -4,7 +4,7 @@ import io.mainstay.messaging.api.MessageCounts;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.Traffic;
+import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.platform.Clock;
 
@@ -21,14 +21,14 @@ import java.util.function.ToLongFunction;
 public final class MessagingTotals {
 
     /// How old a sample is at least that rates begin at.
-    private static final long SAMPLE_NANOS = 5_000_000_000L;
+    private static final long SAMPLE_INTERVAL_NANOS = 5_000_000_000L;
 
     /// What a rate is made of at least: a moment says nothing.
-    private static final long LEAST_NANOS = 500_000_000L;
+    private static final long MIN_RATE_WINDOW_NANOS = 500_000_000L;
 
     /// @param queues how many there are
     /// @param byType counts of each type of queues; a type without queues may be missing
-    public record Now(
+    public record Totals(
             long queues,
             long ready,
             long unacked,
@@ -38,7 +38,7 @@ public final class MessagingTotals {
             Map<QueueView.Type, MessageCounts> byType) {}
 
     private record Sample(
-            long nanos, Map<Long, QueueStats> stats, Now now, Map<Traffic.Count, Long> traffic) {}
+            long nanos, Map<Long, QueueStats> stats, Totals totals, Map<TrafficCounters.Counter, Long> traffic) {}
 
     private final Messaging messaging;
     private final Clock clock;
@@ -53,8 +53,8 @@ public final class MessagingTotals {
     }
 
     /// Looks at every queue: for calls that people and their tools make, not for each message.
-    public Now now() {
-        Map<Long, QueueStats> seen = new HashMap<>();
+    public Totals compute() {
+        Map<Long, QueueStats> statsByQueue = new HashMap<>();
         long ready = 0;
         long unacked = 0;
         long bytes = 0;
@@ -62,7 +62,7 @@ public final class MessagingTotals {
         for (VhostView vhost : messaging.topology().view().vhosts()) {
             for (QueueView queue : vhost.queues()) {
                 QueueStats stats = messaging.stats(queue);
-                seen.put(queue.id(), stats);
+                statsByQueue.put(queue.id(), stats);
                 ready += stats.ready();
                 unacked += stats.unacked();
                 bytes += stats.bytes();
@@ -70,88 +70,88 @@ public final class MessagingTotals {
             }
         }
         Map<QueueView.Type, MessageCounts> counts = messaging.counts();
-        Now now =
-                new Now(
-                        seen.size(),
+        Totals current =
+                new Totals(
+                        statsByQueue.size(),
                         ready,
                         unacked,
                         bytes,
                         consumers,
                         counts.values().stream().reduce(MessageCounts.NONE, MessageCounts::plus),
                         counts);
-        Map<Traffic.Count, Long> traffic = new EnumMap<>(Traffic.Count.class);
-        for (Traffic.Count count : Traffic.Count.values()) {
-            traffic.put(count, messaging.traffic().of(count));
+        Map<TrafficCounters.Counter, Long> traffic = new EnumMap<>(TrafficCounters.Counter.class);
+        for (TrafficCounters.Counter count : TrafficCounters.Counter.values()) {
+            traffic.put(count, messaging.traffic().get(count));
         }
-        keep(new Sample(clock.nanoTime(), seen, now, traffic));
-        return now;
+        recordSample(new Sample(clock.nanoTime(), statsByQueue, current, traffic));
+        return current;
     }
 
     /// As [#now], but some seconds old where somebody has asked so lately: one read.
-    public Now recent() {
+    public Totals recent() {
         Sample latest = newer;
-        return latest != null && clock.nanoTime() - latest.nanos() < 2 * SAMPLE_NANOS
-                ? latest.now()
-                : now();
+        return latest != null && clock.nanoTime() - latest.nanos() < 2 * SAMPLE_INTERVAL_NANOS
+                ? latest.totals()
+                : compute();
     }
 
-    private void keep(Sample sample) {
+    private void recordSample(Sample sample) {
         Sample latest = newer;
-        if (latest == null || sample.nanos() - latest.nanos() >= SAMPLE_NANOS) {
+        if (latest == null || sample.nanos() - latest.nanos() >= SAMPLE_INTERVAL_NANOS) {
             older = latest == null ? sample : latest;
             newer = sample;
         }
     }
 
     /// Change of a figure of all queues for each second, in thousandths.
-    public double rate(Now now, ToLongFunction<Now> figure) {
-        Sample from = older;
-        return from == null
+    public double rate(Totals current, ToLongFunction<Totals> metric) {
+        Sample baseline = older;
+        return baseline == null
                 ? 0
-                : perSecond(figure.applyAsLong(now) - figure.applyAsLong(from.now()), from.nanos());
+                : perSecond(metric.applyAsLong(current) - metric.applyAsLong(baseline.totals()), baseline.nanos());
     }
 
     /// Change of what heads count for each second, in thousandths.
     ///
     /// @param now what [Traffic#of] tells
-    public double rate(Traffic.Count count, long now) {
-        Sample from = older;
-        return from == null
+    public double rate(TrafficCounters.Counter count, long current) {
+        Sample baseline = older;
+        return baseline == null
                 ? 0
-                : perSecond(now - from.traffic().getOrDefault(count, 0L), from.nanos());
+                : perSecond(current - baseline.traffic().getOrDefault(count, 0L), baseline.nanos());
     }
 
     /// Change of a figure of one queue for each second, in thousandths.
     ///
     /// @param now what [Messaging#stats] tells of it
-    public double rate(QueueView queue, QueueStats now, ToLongFunction<QueueStats> figure) {
-        Sample from = older;
-        if (from == null) {
+    public double rate(QueueView queue, QueueStats current, ToLongFunction<QueueStats> metric) {
+        Sample baseline = older;
+        if (baseline == null) {
             return 0;
         }
-        QueueStats before = from.stats().getOrDefault(queue.id(), QueueStats.NONE);
-        return perSecond(figure.applyAsLong(now) - figure.applyAsLong(before), from.nanos());
+        QueueStats before = baseline.stats().getOrDefault(queue.id(), QueueStats.NONE);
+        return perSecond(metric.applyAsLong(current) - metric.applyAsLong(before), baseline.nanos());
     }
 
     /// How much of the last seconds the queue could give what it had: 1, unless its consumers had no room; 0 without consumers.
-    public double consumerCapacity(QueueView queue, QueueStats now) {
-        Sample from = older;
-        if (now.consumers() == 0) {
+    public double consumerCapacity(QueueView queue, QueueStats current) {
+        Sample baseline = older;
+        if (current.consumers() == 0) {
             return 0;
         }
-        long nanos = from == null ? 0 : clock.nanoTime() - from.nanos();
-        if (from == null || nanos < LEAST_NANOS) {
-            return now.details().waitsSinceMs() < 0 ? 1 : 0;
+        long nanos = baseline == null ? 0 : clock.nanoTime() - baseline.nanos();
+        if (baseline == null || nanos < MIN_RATE_WINDOW_NANOS) {
+            return current.details().waitsSinceMs() < 0 ? 1 : 0;
         }
-        QueueStats before = from.stats().getOrDefault(queue.id(), QueueStats.NONE);
+        QueueStats before = baseline.stats().getOrDefault(queue.id(), QueueStats.NONE);
         long waitedMs =
-                now.details().waitedMs(clock.nanoTime() / 1_000_000)
-                        - before.details().waitedMs(from.nanos() / 1_000_000);
+                current.details().waitedMs(clock.nanoTime() / 1_000_000)
+                        - before.details().waitedMs(baseline.nanos() / 1_000_000);
         return Math.clamp(1 - waitedMs * 1e6 / nanos, 0, 1);
     }
 
-    private double perSecond(long change, long sinceNanos) {
+    private double perSecond(long delta, long sinceNanos) {
         long nanos = clock.nanoTime() - sinceNanos;
-        return nanos < LEAST_NANOS ? 0 : Math.round(change * 1e12 / nanos) / 1e3;
+        return nanos < MIN_RATE_WINDOW_NANOS ? 0 : Math.round(delta * 1e12 / nanos) / 1e3;
     }
 }

@@ -38,9 +38,9 @@ class DelayHeaderTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void everyNumberIsUnderstoodAndNegated(Object header, long ms, Object negated) {
+    void everyNumericTypeIsParsedAndNegated(Object header, long ms, Object negated) {
         FieldTable headers = new FieldTable(Map.of("x-delay", header, "other", 1));
-        assertThat(DelayHeader.ms(headers)).isEqualTo(ms);
+        assertThat(DelayHeader.delayMs(headers)).isEqualTo(ms);
         assertThat(DelayHeader.negated(headers).get("x-delay")).isEqualTo(negated);
         assertThat(DelayHeader.negated(headers).get("other")).isEqualTo(1);
     }

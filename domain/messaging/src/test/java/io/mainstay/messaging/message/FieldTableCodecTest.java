@@ -39,11 +39,11 @@ class FieldTableCodecTest {
     }
 
     @Test
-    void everyTypeComesBackAsItWent() throws Exception {
+    void everyTypeRoundTrips() throws Exception {
         FieldTable table = ofEveryType();
 
         ByteBuffer bytes = ByteBuffer.wrap(FieldTableCodec.encode(table));
-        FieldTableCodec.check(bytes.duplicate());
+        FieldTableCodec.validate(bytes.duplicate());
 
         assertThat(FieldTableCodec.decode(bytes)).isEqualTo(table);
         assertThat(bytes.hasRemaining()).isFalse();
@@ -52,45 +52,45 @@ class FieldTableCodecTest {
     }
 
     @Test
-    void bytesAreThoseOfAmqp() {
+    void encodingMatchesAmqp() {
         FieldTable table = new FieldTable(Map.of("a", 258));
         assertThat(HexFormat.of().formatHex(FieldTableCodec.encode(table)))
                 .isEqualTo("00000007" + "0161" + "49" + "00000102");
     }
 
     @Test
-    void aLongStringThatIsNoTextIsBytes() throws Exception {
+    void nonUtf8LongStringIsDecodedAsBytes() throws Exception {
         ByteBuffer bytes = hex("00000008" + "0161" + "53" + "00000001" + "ff");
         assertThat(FieldTableCodec.decode(bytes).get("a"))
                 .isEqualTo(new FieldValue.Bytes(new byte[] {(byte) 0xff}));
     }
 
     @Test
-    void theSecondSignOfALongIsRead() throws Exception {
+    void alternativeLongTypeCodeIsDecoded() throws Exception {
         ByteBuffer bytes = hex("0000000b" + "0161" + "4c" + "0000000000000007");
         assertThat(FieldTableCodec.decode(bytes).get("a")).isEqualTo(7L);
     }
 
     @Test
-    void aDeclaredLengthBeyondTheBytesIsRefused() {
-        refused("7fffffff" + "0161", "a field table declares 2147483647 bytes, 2 are there");
-        refused("ffffffff", "declares 4294967295 bytes");
-        refused("00000007" + "0161" + "53" + "7fffffff", "a long string declares");
-        refused("00000003" + "056161", "short string");
-        refused("00000003" + "0161" + "49", "a value of a field needs 4 bytes, 0 are there");
-        refused("0000", "the length of a field table needs 4 bytes");
+    void declaredLengthBeyondInputIsRejected() {
+        assertRejected("7fffffff" + "0161", "a field table declares 2147483647 bytes, 2 are there");
+        assertRejected("ffffffff", "declares 4294967295 bytes");
+        assertRejected("00000007" + "0161" + "53" + "7fffffff", "a long string declares");
+        assertRejected("00000003" + "056161", "short string");
+        assertRejected("00000003" + "0161" + "49", "a value of a field needs 4 bytes, 0 are there");
+        assertRejected("0000", "the length of a field table needs 4 bytes");
     }
 
     @Test
-    void anUnknownTypeIsNamed() {
-        refused("00000003" + "0161" + "5a", "unknown type of a field: 0x5a");
+    void unknownTypeIsReported() {
+        assertRejected("00000003" + "0161" + "5a", "unknown type of a field: 0x5a");
     }
 
     @Test
-    void nestingHasAnEnd() throws Exception {
+    void nestingDepthIsLimited() throws Exception {
         FieldTableCodec.decode(ByteBuffer.wrap(nested(FieldTableCodec.MAX_NESTING)));
         byte[] deep = nested(FieldTableCodec.MAX_NESTING + 1);
-        refused(HexFormat.of().formatHex(deep), "nested deeper than 32 levels");
+        assertRejected(HexFormat.of().formatHex(deep), "nested deeper than 32 levels");
     }
 
     private static byte[] nested(int levels) {
@@ -104,7 +104,7 @@ class FieldTableCodecTest {
     }
 
     @Test
-    void whatCannotBeWrittenIsRefused() {
+    void unencodableValuesAreRejected() {
         assertThatThrownBy(() -> FieldTableCodec.encode(FieldTable.EMPTY.with("n".repeat(256), 1)))
                 .hasMessageContaining("256 bytes, allowed: 255");
         assertThatThrownBy(() -> FieldTableCodec.encode(FieldTable.EMPTY.with("a", new Object())))
@@ -118,7 +118,7 @@ class FieldTableCodecTest {
 
     /// Whatever the bytes, checking and reading agree, and nothing but the one exception comes out.
     @Test
-    void mutatedTablesAreReadOrRefused() {
+    void mutatedTablesAreDecodedOrRejected() {
         byte[] seed = FieldTableCodec.encode(ofEveryType());
         Random random = new Random(42);
         for (int round = 0; round < 20_000; round++) {
@@ -126,11 +126,11 @@ class FieldTableCodecTest {
             for (int i = random.nextInt(4); i >= 0; i--) {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             }
-            assertThat(read(bytes)).as("round %s", round).isEqualTo(checked(bytes));
+            assertThat(decodes(bytes)).as("round %s", round).isEqualTo(validates(bytes));
         }
     }
 
-    private static boolean read(byte[] bytes) {
+    private static boolean decodes(byte[] bytes) {
         try {
             FieldTableCodec.encode(FieldTableCodec.decode(ByteBuffer.wrap(bytes)));
             return true;
@@ -142,20 +142,20 @@ class FieldTableCodecTest {
         }
     }
 
-    private static boolean checked(byte[] bytes) {
+    private static boolean validates(byte[] bytes) {
         try {
-            FieldTableCodec.check(ByteBuffer.wrap(bytes));
+            FieldTableCodec.validate(ByteBuffer.wrap(bytes));
             return true;
         } catch (FieldTableException refused) {
             return false;
         }
     }
 
-    private static void refused(String hex, String sentence) {
+    private static void assertRejected(String hex, String message) {
         assertThatThrownBy(() -> FieldTableCodec.decode(hex(hex)))
                 .isInstanceOf(FieldTableException.class)
-                .hasMessageContaining(sentence);
-        assertThatThrownBy(() -> FieldTableCodec.check(hex(hex)))
+                .hasMessageContaining(message);
+        assertThatThrownBy(() -> FieldTableCodec.validate(hex(hex)))
                 .isInstanceOf(FieldTableException.class);
     }
 

@@ -18,15 +18,15 @@ class MessagePropertiesTest {
     private static MessageProperties all() {
         MessageProperties all = MessageProperties.NONE;
         for (Property property : Property.values()) {
-            if (property.form() == Property.Form.TEXT) {
-                all = all.withText(property, "the " + property.shown());
+            if (property.encoding() == Property.Encoding.TEXT) {
+                all = all.withText(property, "the " + property.apiName());
             }
         }
         return all.withHeaders(HEADERS).withDeliveryMode(2).withPriority(200).withTimestamp(77);
     }
 
     @Test
-    void bytesOfAClientAreRead() throws Exception {
+    void clientEncodedPropertiesAreDecoded() throws Exception {
         // content-type text/plain, delivery-mode 2, priority 0: what amqp-client sends for
         // PERSISTENT_TEXT_PLAIN.
         MessageProperties properties =
@@ -41,12 +41,12 @@ class MessagePropertiesTest {
     }
 
     @Test
-    void everyPropertyIsFoundInItsPlace() throws Exception {
+    void everyPropertyIsDecoded() throws Exception {
         MessageProperties read = MessageProperties.of(all().bytes());
         for (Property property : Property.values()) {
             assertThat(read.has(property)).isTrue();
-            if (property.form() == Property.Form.TEXT) {
-                assertThat(read.text(property)).isEqualTo("the " + property.shown());
+            if (property.encoding() == Property.Encoding.TEXT) {
+                assertThat(read.text(property)).isEqualTo("the " + property.apiName());
             }
         }
         assertThat(read.headers()).isEqualTo(HEADERS);
@@ -57,7 +57,7 @@ class MessagePropertiesTest {
     }
 
     @Test
-    void headersAreReplacedAndExpirationIsTakenAway() throws Exception {
+    void headersAreReplacedAndExpirationIsRemoved() throws Exception {
         FieldTable more = HEADERS.with("x-death", 1L);
         MessageProperties dead =
                 MessageProperties.of(all().withHeaders(more).withoutExpiration().bytes());
@@ -92,20 +92,20 @@ class MessagePropertiesTest {
     }
 
     @Test
-    void brokenPropertiesAreRefused() {
-        refused("80", "property flags needs 2 bytes");
-        refused("8000", "the length of a short string");
-        refused("8000" + "05" + "61", "content_type needs 5 bytes, 1 are there");
-        refused("2000" + "00000009", "a field table declares 9 bytes");
-        refused("0040" + "0000", "timestamp needs 8 bytes");
-        refused("0000" + "00", "1 bytes are left over");
-        refused("0001", "unknown property flags: 0x0001");
+    void malformedPropertiesAreRejected() {
+        assertRejected("80", "property flags needs 2 bytes");
+        assertRejected("8000", "the length of a short string");
+        assertRejected("8000" + "05" + "61", "content_type needs 5 bytes, 1 are there");
+        assertRejected("2000" + "00000009", "a field table declares 9 bytes");
+        assertRejected("0040" + "0000", "timestamp needs 8 bytes");
+        assertRejected("0000" + "00", "1 bytes are left over");
+        assertRejected("0001", "unknown property flags: 0x0001");
     }
 
-    private static void refused(String hex, String sentence) {
+    private static void assertRejected(String hex, String message) {
         assertThatThrownBy(() -> MessageProperties.of(hex(hex)))
                 .isInstanceOf(FieldTableException.class)
-                .hasMessageContaining(sentence);
+                .hasMessageContaining(message);
     }
 
     private static ByteBuffer hex(String hex) {

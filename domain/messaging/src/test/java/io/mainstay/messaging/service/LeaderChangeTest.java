@@ -35,24 +35,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// The leadership of a queue is handed over, and its leader ends: clients go on with the next one.
 class LeaderChangeTest {
 
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int MESSAGES = 600;
 
     /// One in so many stays in hand, fewer than the prefetch.
-    private static final int KEPT = 50;
+    private static final int UNACKED_EVERY = 50;
 
     @TempDir Path directory;
 
-    private ClusterNodes nodes;
+    private MessagingTestCluster nodes;
     private final ExecutorService eventLoop = Executors.newSingleThreadExecutor();
-    private final List<String> noticed = new CopyOnWriteArrayList<>();
-    private final List<Long> came = new CopyOnWriteArrayList<>();
-    private final Set<Long> kept = ConcurrentHashMap.newKeySet();
+    private final List<String> problems = new CopyOnWriteArrayList<>();
+    private final List<Long> received = new CopyOnWriteArrayList<>();
+    private final Set<Long> leftUnacked = ConcurrentHashMap.newKeySet();
     private final AtomicInteger confirmed = new AtomicInteger();
 
     @BeforeEach
     void start() throws Exception {
-        nodes = new ClusterNodes(directory);
+        nodes = new MessagingTestCluster(directory);
     }
 
     @AfterEach
@@ -61,41 +61,41 @@ class LeaderChangeTest {
         eventLoop.shutdown();
     }
 
-    private final class Inbox implements DeliveryListener {
+    private final class RecordingListener implements DeliveryListener {
         @Override
-        public void subscribed(QueueConsumer consumer) {}
+        public void onSubscribed(QueueConsumer consumer) {}
 
         @Override
-        public void refused(QueueConsumer consumer, Reason reason, String message) {
-            noticed.add(message);
+        public void onRejected(QueueConsumer consumer, Reason reason, String message) {
+            problems.add(message);
         }
 
         @Override
-        public void delivered(QueueConsumer consumer, Delivery delivery) {
+        public void onDelivery(QueueConsumer consumer, Delivery delivery) {
             long number = delivery.message().body().getLong();
-            if (kept.contains(number)) {
-                noticed.add("message %d is in hand and comes again".formatted(number));
+            if (leftUnacked.contains(number)) {
+                problems.add("message %d is in hand and comes again".formatted(number));
             }
-            if (!delivery.redelivered() || !came.contains(number)) {
-                came.add(number);
+            if (!delivery.redelivered() || !received.contains(number)) {
+                received.add(number);
             }
-            if (number % KEPT == 0) {
-                kept.add(number);
+            if (number % UNACKED_EVERY == 0) {
+                leftUnacked.add(number);
             } else {
                 consumer.settle(delivery.sequence(), delivery.sequence(), Settlement.ACK);
             }
         }
 
         @Override
-        public void deliveredAll() {}
+        public void onDeliveryBatchEnd() {}
 
         @Override
-        public void cancelled(QueueConsumer consumer, String why) {
-            noticed.add(why);
+        public void onCancelled(QueueConsumer consumer, String reason) {
+            problems.add(reason);
         }
 
         @Override
-        public void timedOut(QueueConsumer consumer, long sequence, long timeoutMs) {}
+        public void onAckTimeout(QueueConsumer consumer, long sequence, long timeoutMs) {}
     }
 
     private void publish(QueueSession session, QueueView queue, long number) {
@@ -113,7 +113,7 @@ class LeaderChangeTest {
                     if (outcome == PublishOutcome.CONFIRMED) {
                         confirmed.incrementAndGet();
                     } else {
-                        noticed.add("message " + sequence + ": " + outcome);
+                        problems.add("message " + sequence + ": " + outcome);
                     }
                 },
                 number);
@@ -121,69 +121,69 @@ class LeaderChangeTest {
     }
 
     /// Publishes at one node and consumes at another, while something happens.
-    private void goOn(String name, ClusterNode publishing, ClusterNode consuming, Happening event)
+    private void publishAndConsumeDuring(String name, MessagingTestNode publishing, MessagingTestNode consuming, Disruption event)
             throws Exception {
-        came.clear();
-        kept.clear();
+        received.clear();
+        leftUnacked.clear();
         confirmed.set(0);
         QueueView queue = publishing.declare(name);
-        QueueSession publisher = publishing.messaging.open(eventLoop, "publisher");
-        QueueSession consumer = consuming.messaging.open(eventLoop, "consumer");
+        QueueSession publisher = publishing.messaging.openSession(eventLoop, "publisher");
+        QueueSession consumer = consuming.messaging.openSession(eventLoop, "consumer");
         eventLoop.execute(
                 () ->
                         consumer.consume(
                                 queue,
                                 new ConsumerSpec(
                                         "tag", false, false, 20, 0, null, new StreamOffset.Next()),
-                                new Inbox()));
+                                new RecordingListener()));
         for (int i = 0; i < MESSAGES; i++) {
             long number = i;
             eventLoop.execute(() -> publish(publisher, queue, number));
             if (i % 100 == 99) {
                 int enough = i / 2;
-                await().atMost(LONG).until(() -> came.size() > enough || !noticed.isEmpty());
+                await().atMost(TIMEOUT).until(() -> received.size() > enough || !problems.isEmpty());
                 event.happens(i / 100);
             }
         }
-        await().atMost(LONG).until(() -> confirmed.get() == MESSAGES || !noticed.isEmpty());
-        await().atMost(LONG).until(() -> came.size() >= MESSAGES || !noticed.isEmpty());
-        assertThat(noticed).isEmpty();
-        assertThat(came).hasSize(MESSAGES).isSorted();
+        await().atMost(TIMEOUT).until(() -> confirmed.get() == MESSAGES || !problems.isEmpty());
+        await().atMost(TIMEOUT).until(() -> received.size() >= MESSAGES || !problems.isEmpty());
+        assertThat(problems).isEmpty();
+        assertThat(received).hasSize(MESSAGES).isSorted();
     }
 
-    private interface Happening {
+    private interface Disruption {
         void happens(int time) throws Exception;
     }
 
-    private void handOver(int time) {
-        nodes.handOverTo(1 + (time + 1) % nodes.size());
+    private void transferLeadership(int time) {
+        nodes.transferLeadershipTo(1 + (time + 1) % nodes.size());
     }
 
     /// They asked their own node directly until then.
     @Test
-    void clientsThatWereThereBeforeTheReplicasGoOn() throws Exception {
-        ClusterNode first = nodes.node(1);
-        goOn(
+    void clientsConnectedBeforeReplicationSurviveFailover() throws Exception {
+        MessagingTestNode first = nodes.node(1);
+        publishAndConsumeDuring(
                 "old",
                 first,
                 first,
                 time -> {
                     if (time == 0) {
-                        nodes.letAllVote();
+                        nodes.promoteAllToVoters();
                     } else {
-                        handOver(time);
+                        transferLeadership(time);
                     }
                 });
     }
 
     @Test
-    void clientsGoOnWithTheNextLeader() throws Exception {
-        nodes.letAllVote();
-        ClusterNode first = nodes.node(1);
+    void clientsContinueWithTheNextLeader() throws Exception {
+        nodes.promoteAllToVoters();
+        MessagingTestNode first = nodes.node(1);
         // Clients of the node that has led go on, too.
-        goOn("handed-over", first, first, this::handOver);
-        nodes.handOverTo(first.id);
-        goOn(
+        publishAndConsumeDuring("handed-over", first, first, this::transferLeadership);
+        nodes.transferLeadershipTo(first.id);
+        publishAndConsumeDuring(
                 "ended",
                 nodes.node(2),
                 nodes.node(3),

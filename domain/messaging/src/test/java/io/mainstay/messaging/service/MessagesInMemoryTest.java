@@ -38,18 +38,18 @@ class MessagesInMemoryTest {
 
     @TempDir Path directory;
 
-    private final Semaphore maySync = new Semaphore(1);
+    private final Semaphore syncPermit = new Semaphore(1);
     private final ExecutorService eventLoop = Executors.newSingleThreadExecutor();
-    private RealMessaging broker;
+    private SingleNodeMessaging broker;
     private QueueSession session;
 
     @BeforeEach
     void open() throws Exception {
-        broker = new RealMessaging(directory, Duration.ZERO, this::stoppable);
-        session = broker.messaging.open(eventLoop, "test");
+        broker = new SingleNodeMessaging(directory, Duration.ZERO, this::gated);
+        session = broker.messaging.openSession(eventLoop, "test");
         QueueView filler = broker.declare("filler", true, Map.of());
         for (int i = 0; i < SYNCS_UNTIL_SLOW; i++) {
-            soon(publish("m", true, filler));
+            awaitOutcome(publish("m", true, filler));
         }
     }
 
@@ -66,7 +66,7 @@ class MessagesInMemoryTest {
     private static final int SYNCS_UNTIL_SLOW = 16;
 
     /// Its syncs wait as long as the test holds the permit.
-    private Journal stoppable(Journal real) {
+    private Journal gated(Journal real) {
         return (Journal)
                 Proxy.newProxyInstance(
                         Journal.class.getClassLoader(),
@@ -74,7 +74,7 @@ class MessagesInMemoryTest {
                         (proxy, method, arguments) -> {
                             boolean sync = method.getName().equals("sync");
                             if (sync) {
-                                maySync.acquire();
+                                syncPermit.acquire();
                                 Thread.sleep(SYNC_MS);
                             }
                             try {
@@ -83,7 +83,7 @@ class MessagesInMemoryTest {
                                 throw Objects.requireNonNull(e.getCause());
                             } finally {
                                 if (sync) {
-                                    maySync.release();
+                                    syncPermit.release();
                                 }
                             }
                         });
@@ -97,94 +97,94 @@ class MessagesInMemoryTest {
 
     private CompletableFuture<PublishOutcome> publish(
             String text, boolean persistent, QueueView... targets) {
-        CompletableFuture<PublishOutcome> told = new CompletableFuture<>();
+        CompletableFuture<PublishOutcome> pendingOutcome = new CompletableFuture<>();
         eventLoop.execute(
                 () -> {
                     session.publish(
                             message(text, persistent),
                             Arrays.asList(targets),
-                            (sequence, outcome) -> told.complete(outcome),
+                            (sequence, outcome) -> pendingOutcome.complete(outcome),
                             0);
                     session.flush();
                 });
-        return told;
+        return pendingOutcome;
     }
 
     /// The queue's next message, acknowledged; empty if there is none.
     private String take(QueueView queue) throws Exception {
-        return taking(queue).get(60, TimeUnit.SECONDS);
+        return takeAsync(queue).get(60, TimeUnit.SECONDS);
     }
 
-    private CompletableFuture<String> taking(QueueView queue) {
-        CompletableFuture<GetOutcome> told = new CompletableFuture<>();
-        eventLoop.execute(() -> session.get(queue, true, told::complete));
-        return told.thenApply(
+    private CompletableFuture<String> takeAsync(QueueView queue) {
+        CompletableFuture<GetOutcome> pendingOutcome = new CompletableFuture<>();
+        eventLoop.execute(() -> session.get(queue, true, pendingOutcome::complete));
+        return pendingOutcome.thenApply(
                 outcome ->
-                        outcome instanceof GetOutcome.Got got
+                        outcome instanceof GetOutcome.Fetched got
                                 ? StandardCharsets.UTF_8
                                         .decode(got.delivery().message().body())
                                         .toString()
                                 : "");
     }
 
-    private static PublishOutcome soon(CompletableFuture<PublishOutcome> told) throws Exception {
-        return told.get(60, TimeUnit.SECONDS);
+    private static PublishOutcome awaitOutcome(CompletableFuture<PublishOutcome> pendingOutcome) throws Exception {
+        return pendingOutcome.get(60, TimeUnit.SECONDS);
     }
 
     @Test
-    void whatIsGoneAfterAStartWaitsForNoSync() throws Exception {
-        QueueView passing = broker.declare("passing", false, Map.of());
-        assertThat(passing.group()).isEqualTo(RealMessaging.MEMORY_GROUP);
-        maySync.acquire();
+    void nonDurableQueueWaitsForNoSync() throws Exception {
+        QueueView nonDurable = broker.declare("passing", false, Map.of());
+        assertThat(nonDurable.group()).isEqualTo(SingleNodeMessaging.MEMORY_GROUP);
+        syncPermit.acquire();
         for (boolean persistent : new boolean[] {true, false}) {
-            assertThat(soon(publish("m", persistent, passing))).isEqualTo(PublishOutcome.CONFIRMED);
-            assertThat(take(passing)).isEqualTo("m");
+            assertThat(awaitOutcome(publish("m", persistent, nonDurable))).isEqualTo(PublishOutcome.CONFIRMED);
+            assertThat(take(nonDurable)).isEqualTo("m");
         }
         // Also what is larger than one command may be.
         String large = "x".repeat(2 << 20);
-        assertThat(soon(publish(large, false, passing))).isEqualTo(PublishOutcome.CONFIRMED);
-        assertThat(take(passing)).isEqualTo(large);
-        maySync.release();
+        assertThat(awaitOutcome(publish(large, false, nonDurable))).isEqualTo(PublishOutcome.CONFIRMED);
+        assertThat(take(nonDurable)).isEqualTo(large);
+        syncPermit.release();
     }
 
     @Test
     void aTransientMessageOfADurableQueueWaitsForNoSync() throws Exception {
         QueueView durable = broker.declare("durable", true, Map.of());
         // The first delivery waits for its reservation, which covers the next thousands.
-        soon(publish("first", true, durable));
+        awaitOutcome(publish("first", true, durable));
         assertThat(take(durable)).isEqualTo("first");
-        maySync.acquire();
-        assertThat(soon(publish("second", false, durable))).isEqualTo(PublishOutcome.CONFIRMED);
+        syncPermit.acquire();
+        assertThat(awaitOutcome(publish("second", false, durable))).isEqualTo(PublishOutcome.CONFIRMED);
         assertThat(take(durable)).isEqualTo("second");
-        maySync.release();
+        syncPermit.release();
     }
 
     @Test
-    void aPersistentMessageOfADurableQueueIsSyncedBeforeAnybodySeesIt() throws Exception {
-        QueueView passing = broker.declare("passing", false, Map.of());
+    void persistentMessageInDurableQueueIsSyncedBeforeDelivery() throws Exception {
+        QueueView nonDurable = broker.declare("passing", false, Map.of());
         QueueView durable = broker.declare("durable", true, Map.of());
         QueueView quorum = broker.declare("quorum", true, Map.of("x-queue-type", "quorum"));
-        soon(publish("first", true, durable));
+        awaitOutcome(publish("first", true, durable));
         assertThat(take(durable)).isEqualTo("first");
-        maySync.acquire();
+        syncPermit.acquire();
         CompletableFuture<PublishOutcome> persistent = publish("second", true, durable);
         CompletableFuture<PublishOutcome> behind = publish("third", false, durable);
         CompletableFuture<PublishOutcome> replicated = publish("m", false, quorum);
-        CompletableFuture<PublishOutcome> both = publish("m", true, passing, durable);
+        CompletableFuture<PublishOutcome> both = publish("m", true, nonDurable, durable);
         // The journal has them all when this one has passed.
-        assertThat(soon(publish("n", true, passing))).isEqualTo(PublishOutcome.CONFIRMED);
-        assertThat(take(passing)).isEqualTo("m");
-        assertThat(take(passing)).isEqualTo("n");
+        assertThat(awaitOutcome(publish("n", true, nonDurable))).isEqualTo(PublishOutcome.CONFIRMED);
+        assertThat(take(nonDurable)).isEqualTo("m");
+        assertThat(take(nonDurable)).isEqualTo("n");
         // Who asks for them waits with them.
-        CompletableFuture<String> early = taking(durable);
-        CompletableFuture<String> earlyToo = taking(quorum);
-        assertThat(take(passing)).isEmpty();
+        CompletableFuture<String> early = takeAsync(durable);
+        CompletableFuture<String> earlyToo = takeAsync(quorum);
+        assertThat(take(nonDurable)).isEmpty();
         assertThat(List.of(persistent, behind, replicated, both, early, earlyToo))
                 .noneMatch(CompletableFuture::isDone);
-        maySync.release();
-        for (CompletableFuture<PublishOutcome> told :
+        syncPermit.release();
+        for (CompletableFuture<PublishOutcome> pendingOutcome :
                 List.of(persistent, behind, replicated, both)) {
-            assertThat(soon(told)).isEqualTo(PublishOutcome.CONFIRMED);
+            assertThat(awaitOutcome(pendingOutcome)).isEqualTo(PublishOutcome.CONFIRMED);
         }
         assertThat(early.get(60, TimeUnit.SECONDS)).isEqualTo("second");
         assertThat(earlyToo.get(60, TimeUnit.SECONDS)).isEqualTo("m");
@@ -194,50 +194,50 @@ class MessagesInMemoryTest {
     }
 
     @Test
-    void aFullQueueRefusesWithoutASyncToo() throws Exception {
+    void fullQueueRejectsWithoutASync() throws Exception {
         QueueView full =
                 broker.declare(
                         "full", false, Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
-        maySync.acquire();
-        assertThat(soon(publish("m", true, full))).isEqualTo(PublishOutcome.CONFIRMED);
-        assertThat(soon(publish("n", true, full))).isEqualTo(PublishOutcome.REJECTED);
+        syncPermit.acquire();
+        assertThat(awaitOutcome(publish("m", true, full))).isEqualTo(PublishOutcome.CONFIRMED);
+        assertThat(awaitOutcome(publish("n", true, full))).isEqualTo(PublishOutcome.REJECTED);
         assertThat(take(full)).isEqualTo("m");
-        maySync.release();
+        syncPermit.release();
     }
 
     @Test
     void aTransactionInMemoryWaitsForNoSync() throws Exception {
-        QueueView passing = broker.declare("passing", false, Map.of());
-        soon(publish("m", true, passing));
-        maySync.acquire();
-        CompletableFuture<GetOutcome> told = new CompletableFuture<>();
-        eventLoop.execute(() -> session.get(passing, false, told::complete));
-        GetOutcome.Got got = (GetOutcome.Got) told.get(60, TimeUnit.SECONDS);
+        QueueView nonDurable = broker.declare("passing", false, Map.of());
+        awaitOutcome(publish("m", true, nonDurable));
+        syncPermit.acquire();
+        CompletableFuture<GetOutcome> pendingOutcome = new CompletableFuture<>();
+        eventLoop.execute(() -> session.get(nonDurable, false, pendingOutcome::complete));
+        GetOutcome.Fetched got = (GetOutcome.Fetched) pendingOutcome.get(60, TimeUnit.SECONDS);
         CompletableFuture<Boolean> committed = new CompletableFuture<>();
         Transaction transaction =
                 new Transaction(
-                        List.of(new Transaction.Published(message("n", true), List.of(passing))),
+                        List.of(new Transaction.PendingPublish(message("n", true), List.of(nonDurable))),
                         List.of(
-                                new Transaction.Settled(
-                                        passing, null, got.delivery().sequence(), Settlement.ACK)));
+                                new Transaction.PendingSettlement(
+                                        nonDurable, null, got.delivery().sequence(), Settlement.ACK)));
         eventLoop.execute(() -> session.commit(transaction, committed::complete));
         assertThat(committed.get(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(take(passing)).isEqualTo("n");
+        assertThat(take(nonDurable)).isEqualTo("n");
         // Also one of more than one entry.
         CompletableFuture<Boolean> large = new CompletableFuture<>();
-        List<Transaction.Published> published = new ArrayList<>();
+        List<Transaction.PendingPublish> published = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             published.add(
-                    new Transaction.Published(
-                            message("x".repeat(800 << 10), true), List.of(passing)));
+                    new Transaction.PendingPublish(
+                            message("x".repeat(800 << 10), true), List.of(nonDurable)));
         }
         eventLoop.execute(
                 () -> session.commit(new Transaction(published, List.of()), large::complete));
         assertThat(large.get(60, TimeUnit.SECONDS)).isTrue();
         for (int i = 0; i < 3; i++) {
-            assertThat(take(passing)).hasSize(800 << 10);
+            assertThat(take(nonDurable)).hasSize(800 << 10);
         }
-        assertThat(take(passing)).isEmpty();
-        maySync.release();
+        assertThat(take(nonDurable)).isEmpty();
+        syncPermit.release();
     }
 }

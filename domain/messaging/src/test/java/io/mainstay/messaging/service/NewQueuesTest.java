@@ -1,6 +1,6 @@
 package io.mainstay.messaging.service;
 
-import static io.mainstay.messaging.topology.Machines.VHOST;
+import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,9 +31,9 @@ class NewQueuesTest {
     @TempDir Path directory;
 
     @Test
-    void whatIsPublishedAsSoonAsAQueueIsSeenIsInIt() throws Exception {
-        try (RealMessaging broker =
-                new RealMessaging(directory, Duration.ZERO, journal -> journal)) {
+    void messagePublishedAsSoonAsAQueueIsVisibleIsStored() throws Exception {
+        try (SingleNodeMessaging broker =
+                new SingleNodeMessaging(directory, Duration.ZERO, journal -> journal)) {
             CompletableFuture<List<QueueView>> published = new CompletableFuture<>();
             Thread publisher =
                     Thread.ofPlatform()
@@ -50,12 +50,12 @@ class NewQueuesTest {
             }
             List<QueueView> queues = published.get(60, TimeUnit.SECONDS);
             publisher.join();
-            QueueSession session = broker.messaging.open(Runnable::run, "reader");
+            QueueSession session = broker.messaging.openSession(Runnable::run, "reader");
             List<String> empty = new ArrayList<>();
             for (QueueView queue : queues) {
                 CompletableFuture<GetOutcome> got = new CompletableFuture<>();
                 session.get(queue, true, got::complete);
-                if (!(got.get(60, TimeUnit.SECONDS) instanceof GetOutcome.Got)) {
+                if (!(got.get(60, TimeUnit.SECONDS) instanceof GetOutcome.Fetched)) {
                     empty.add(queue.name());
                 }
             }
@@ -64,8 +64,8 @@ class NewQueuesTest {
     }
 
     /// One message, as soon as it is seen, and waits for the confirm.
-    private static List<QueueView> publishToEach(RealMessaging broker) throws Exception {
-        QueueSession session = broker.messaging.open(Runnable::run, "publisher");
+    private static List<QueueView> publishToEach(SingleNodeMessaging broker) throws Exception {
+        QueueSession session = broker.messaging.openSession(Runnable::run, "publisher");
         List<QueueView> queues = new ArrayList<>();
         for (int i = 0; i < QUEUES; i++) {
             QueueView queue = null;
@@ -73,15 +73,15 @@ class NewQueuesTest {
                 Thread.onSpinWait();
                 queue = Objects.requireNonNull(broker.topology.view().vhost(VHOST)).queue("q-" + i);
             }
-            CompletableFuture<PublishOutcome> answer = new CompletableFuture<>();
+            CompletableFuture<PublishOutcome> response = new CompletableFuture<>();
             session.publish(
                     new ComposedMessage(
                             "", queue.name(), MessageProperties.NONE, new byte[10], -1, null),
                     List.of(queue),
-                    (sequence, outcome) -> answer.complete(outcome),
+                    (sequence, outcome) -> response.complete(outcome),
                     0);
             session.flush();
-            assertThat(answer.get(60, TimeUnit.SECONDS)).isEqualTo(PublishOutcome.CONFIRMED);
+            assertThat(response.get(60, TimeUnit.SECONDS)).isEqualTo(PublishOutcome.CONFIRMED);
             queues.add(queue);
         }
         return queues;

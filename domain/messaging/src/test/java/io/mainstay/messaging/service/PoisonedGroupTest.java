@@ -1,6 +1,6 @@
 package io.mainstay.messaging.service;
 
-import static io.mainstay.messaging.topology.Machines.VHOST;
+import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,7 +47,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// A raft group with an entry that cannot be applied: while it is rebuilt its queues' users wait, when it is given up they are told, and other queues go on.
 class PoisonedGroupTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir Path directory;
 
@@ -83,11 +83,11 @@ class PoisonedGroupTest {
                                                     messaging.machineFor(group);
                                         }));
         groups.start();
-        assertThat(groups.awaitReady(SOON)).isTrue();
+        assertThat(groups.awaitReady(TIMEOUT)).isTrue();
         topology = new TopologyService(groups.meta(), groups.nodeId(), machine);
-        topology.begin().get(60, TimeUnit.SECONDS);
-        assertThat(messaging.start(groups, topology, machine::onChange, SOON)).isTrue();
-        session = messaging.open(eventLoop, "test");
+        topology.boot().get(60, TimeUnit.SECONDS);
+        assertThat(messaging.start(groups, topology, machine::addWatcher, TIMEOUT)).isTrue();
+        session = messaging.openSession(eventLoop, "test");
     }
 
     @AfterEach
@@ -117,48 +117,48 @@ class PoisonedGroupTest {
     }
 
     private QueueView declare(String name, boolean durable) throws Exception {
-        DeclareQueue wish =
+        DeclareQueue request =
                 new DeclareQueue(
                         VHOST, name, durable, false, "", new FieldTable(java.util.Map.of()));
         return Objects.requireNonNull(
-                ((Done) topology.change(wish).get(60, TimeUnit.SECONDS)).queue());
+                ((Done) topology.change(request).get(60, TimeUnit.SECONDS)).queue());
     }
 
     private PublishOutcome publish(QueueView queue) throws Exception {
-        CompletableFuture<PublishOutcome> told = new CompletableFuture<>();
+        CompletableFuture<PublishOutcome> result = new CompletableFuture<>();
         eventLoop.execute(
                 () -> {
                     session.publish(
                             new ComposedMessage(
                                     "", "q", MessageProperties.NONE, new byte[1], -1, null),
                             List.of(queue),
-                            (sequence, outcome) -> told.complete(outcome),
+                            (sequence, outcome) -> result.complete(outcome),
                             0);
                     session.flush();
                 });
-        return told.get(60, TimeUnit.SECONDS);
+        return result.get(60, TimeUnit.SECONDS);
     }
 
     private GetOutcome get(QueueView queue) throws Exception {
-        CompletableFuture<GetOutcome> told = new CompletableFuture<>();
-        eventLoop.execute(() -> session.get(queue, true, told::complete));
-        return told.get(60, TimeUnit.SECONDS);
+        CompletableFuture<GetOutcome> result = new CompletableFuture<>();
+        eventLoop.execute(() -> session.get(queue, true, result::complete));
+        return result.get(60, TimeUnit.SECONDS);
     }
 
     @Test
-    void whoAsksWhileTheGroupIsRebuiltWaitsForIt() throws Exception {
+    void requestsWaitWhileTheGroupIsRebuilt() throws Exception {
         QueueView durable = declare("durable", true);
         assertThat(publish(durable)).isEqualTo(PublishOutcome.CONFIRMED);
         poisoned.set(1);
         assertThat(publish(durable)).isEqualTo(PublishOutcome.FAILED);
         // The second one had happened after all.
-        assertThat(get(durable)).isInstanceOf(GetOutcome.Got.class);
-        assertThat(get(durable)).isInstanceOf(GetOutcome.Got.class);
+        assertThat(get(durable)).isInstanceOf(GetOutcome.Fetched.class);
+        assertThat(get(durable)).isInstanceOf(GetOutcome.Fetched.class);
         assertThat(groups.group(1).status().rebuilds()).isOne();
     }
 
     @Test
-    void whoAsksAGroupThatIsGivenUpIsToldAndOtherQueuesGoOn() throws Exception {
+    void requestsToAFailedGroupAreRejectedAndOtherQueuesContinue() throws Exception {
         QueueView durable = declare("durable", true);
         QueueView passing = declare("passing", false);
         poisoned.set(Integer.MAX_VALUE);
@@ -175,9 +175,9 @@ class PoisonedGroupTest {
         assertThat(groups.group(1).isPermanentlyFenced()).isTrue();
         CompletableFuture<CountOutcome> deleted = new CompletableFuture<>();
         eventLoop.execute(() -> session.delete(durable, false, false, deleted::complete));
-        assertThat(deleted.get(60, TimeUnit.SECONDS)).isInstanceOf(CountOutcome.Refused.class);
+        assertThat(deleted.get(60, TimeUnit.SECONDS)).isInstanceOf(CountOutcome.Rejected.class);
         assertThat(publish(passing)).isEqualTo(PublishOutcome.CONFIRMED);
-        assertThat(get(passing)).isInstanceOf(GetOutcome.Got.class);
+        assertThat(get(passing)).isInstanceOf(GetOutcome.Fetched.class);
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
         eventLoop.execute(() -> session.close(() -> closed.complete(true)));
         assertThat(closed.get(60, TimeUnit.SECONDS)).isTrue();

@@ -37,44 +37,44 @@ import java.util.concurrent.TimeUnit;
 /// time): nobody had acknowledged that message, and it was gone.
 class SettledRangesTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir Path directory;
 
     private final ExecutorService eventLoop = Executors.newSingleThreadExecutor();
-    private RealMessaging broker;
+    private SingleNodeMessaging broker;
     private QueueSession session;
     private QueueView queue;
 
     /// Notes what comes.
-    private static final class Heard implements DeliveryListener {
+    private static final class RecordingListener implements DeliveryListener {
         final List<Long> sequences = new CopyOnWriteArrayList<>();
 
         @Override
-        public void subscribed(QueueConsumer consumer) {}
+        public void onSubscribed(QueueConsumer consumer) {}
 
         @Override
-        public void refused(QueueConsumer consumer, Reason reason, String message) {}
+        public void onRejected(QueueConsumer consumer, Reason reason, String message) {}
 
         @Override
-        public void delivered(QueueConsumer consumer, Delivery delivery) {
+        public void onDelivery(QueueConsumer consumer, Delivery delivery) {
             sequences.add(delivery.sequence());
         }
 
         @Override
-        public void deliveredAll() {}
+        public void onDeliveryBatchEnd() {}
 
         @Override
-        public void cancelled(QueueConsumer consumer, String why) {}
+        public void onCancelled(QueueConsumer consumer, String reason) {}
 
         @Override
-        public void timedOut(QueueConsumer consumer, long sequence, long timeoutMs) {}
+        public void onAckTimeout(QueueConsumer consumer, long sequence, long timeoutMs) {}
     }
 
     @BeforeEach
     void open() throws Exception {
-        broker = new RealMessaging(directory, Duration.ZERO, journal -> journal);
-        session = broker.messaging.open(eventLoop, "test");
+        broker = new SingleNodeMessaging(directory, Duration.ZERO, journal -> journal);
+        session = broker.messaging.openSession(eventLoop, "test");
         queue = broker.declare("q", true, Map.of());
     }
 
@@ -85,7 +85,7 @@ class SettledRangesTest {
     }
 
     private void publish() throws Exception {
-        CompletableFuture<PublishOutcome> told = new CompletableFuture<>();
+        CompletableFuture<PublishOutcome> result = new CompletableFuture<>();
         eventLoop.execute(
                 () -> {
                     session.publish(
@@ -97,23 +97,23 @@ class SettledRangesTest {
                                     -1,
                                     null),
                             List.of(queue),
-                            (sequence, outcome) -> told.complete(outcome),
+                            (sequence, outcome) -> result.complete(outcome),
                             0);
                     session.flush();
                 });
-        assertThat(told.get(60, TimeUnit.SECONDS)).isEqualTo(PublishOutcome.CONFIRMED);
+        assertThat(result.get(60, TimeUnit.SECONDS)).isEqualTo(PublishOutcome.CONFIRMED);
     }
 
     private QueueStats inspect() throws Exception {
-        CompletableFuture<QueueStats> told = new CompletableFuture<>();
-        eventLoop.execute(() -> session.inspect(queue, told::complete, refused -> {}));
-        return told.get(60, TimeUnit.SECONDS);
+        CompletableFuture<QueueStats> result = new CompletableFuture<>();
+        eventLoop.execute(() -> session.inspect(queue, result::complete, refused -> {}));
+        return result.get(60, TimeUnit.SECONDS);
     }
 
-    private QueueConsumer consume(QueueSession by, Heard heard) {
+    private QueueConsumer consume(QueueSession owner, RecordingListener listener) {
         ConsumerSpec spec =
                 new ConsumerSpec("tag", false, false, 0, 0, null, new StreamOffset.Next());
-        return by.consume(queue, spec, heard);
+        return owner.consume(queue, spec, listener);
     }
 
     private static void run(LinkedBlockingQueue<Runnable> tasks) {
@@ -123,36 +123,36 @@ class SettledRangesTest {
     }
 
     @Test
-    void aRangeLeavesWhatIsStillOnItsWay() throws Exception {
+    void rangeAckSkipsDeliveriesStillInFlight() throws Exception {
         LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
-        QueueSession slow = broker.messaging.open(tasks::add, "slow");
-        Heard heard = new Heard();
-        QueueConsumer consumer = consume(slow, heard);
-        QueueSession other = broker.messaging.open(eventLoop, "other");
-        Heard another = new Heard();
+        QueueSession slow = broker.messaging.openSession(tasks::add, "slow");
+        RecordingListener listener = new RecordingListener();
+        QueueConsumer consumer = consume(slow, listener);
+        QueueSession other = broker.messaging.openSession(eventLoop, "other");
+        RecordingListener another = new RecordingListener();
         CompletableFuture<QueueConsumer> there = new CompletableFuture<>();
         eventLoop.execute(() -> there.complete(consume(other, another)));
         there.get(60, TimeUnit.SECONDS);
-        await().atMost(SOON).until(() -> inspect().consumers() == 2);
+        await().atMost(TIMEOUT).until(() -> inspect().consumers() == 2);
         for (int i = 0; i < 4; i++) {
             publish();
         }
-        await().atMost(SOON)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> {
                             run(tasks);
-                            return heard.sequences.size() == 2 && another.sequences.size() == 2;
+                            return listener.sequences.size() == 2 && another.sequences.size() == 2;
                         });
-        long first = heard.sequences.getFirst();
-        long last = heard.sequences.getLast();
+        long first = listener.sequences.getFirst();
+        long last = listener.sequences.getLast();
         assertThat(last).isEqualTo(first + 2);
         // What lies between comes to the slow one, which does not look at it yet.
         eventLoop.execute(other::close);
-        await().atMost(SOON).until(() -> inspect().consumers() == 1 && inspect().unacked() == 4);
+        await().atMost(TIMEOUT).until(() -> inspect().consumers() == 1 && inspect().unacked() == 4);
         consumer.settle(first, last, Settlement.ACK);
         assertThat(inspect().unacked()).isEqualTo(2);
         run(tasks);
-        assertThat(heard.sequences).hasSize(4).contains(first + 1);
+        assertThat(listener.sequences).hasSize(4).contains(first + 1);
         consumer.settle(first, last, Settlement.ACK);
         assertThat(inspect().unacked()).isEqualTo(1);
     }

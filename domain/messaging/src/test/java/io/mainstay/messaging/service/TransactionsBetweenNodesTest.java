@@ -33,16 +33,16 @@ import java.util.function.Consumer;
 /// Transactions of clients whose node does not lead the queues, or leads them no more.
 class TransactionsBetweenNodesTest {
 
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir Path directory;
 
     private final ExecutorService eventLoop = Executors.newSingleThreadExecutor();
-    private ClusterNodes nodes;
+    private MessagingTestCluster nodes;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = new ClusterNodes(directory);
+        nodes = new MessagingTestCluster(directory);
     }
 
     @AfterEach
@@ -51,15 +51,15 @@ class TransactionsBetweenNodesTest {
         eventLoop.shutdown();
     }
 
-    private <T> T asked(Consumer<Consumer<T>> question) throws Exception {
-        CompletableFuture<T> told = new CompletableFuture<>();
-        eventLoop.execute(() -> question.accept(told::complete));
-        return told.get(60, TimeUnit.SECONDS);
+    private <T> T callOnEventLoop(Consumer<Consumer<T>> call) throws Exception {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        eventLoop.execute(() -> call.accept(result::complete));
+        return result.get(60, TimeUnit.SECONDS);
     }
 
-    private static Transaction.Published published(QueueView queue, long number) {
+    private static Transaction.PendingPublish published(QueueView queue, long number) {
         byte[] body = ByteBuffer.allocate(100).putLong(number).array();
-        return new Transaction.Published(
+        return new Transaction.PendingPublish(
                 new ComposedMessage(
                         "",
                         queue.name(),
@@ -76,20 +76,20 @@ class TransactionsBetweenNodesTest {
 
     /// A queue may be seen here before its leader has heard of it.
     @Test
-    void whatIsCommittedAsSoonAsAQueueIsSeenIsInIt() throws Exception {
-        nodes.letAllVote();
-        nodes.handOverTo(2);
-        ClusterNode here = nodes.node(1);
-        QueueSession session = here.messaging.open(eventLoop, "client");
+    void messageCommittedAsSoonAsAQueueIsVisibleIsStored() throws Exception {
+        nodes.promoteAllToVoters();
+        nodes.transferLeadershipTo(2);
+        MessagingTestNode here = nodes.node(1);
+        QueueSession session = here.messaging.openSession(eventLoop, "client");
         List<String> empty = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
             String name = "q-" + i;
-            CompletableFuture<QueueView> declared = here.declaring(name, FieldTable.EMPTY);
-            QueueView queue = here.seen(name);
+            CompletableFuture<QueueView> declared = here.declareAsync(name, FieldTable.EMPTY);
+            QueueView queue = here.awaitQueue(name);
             Transaction transaction = new Transaction(List.of(published(queue, i)), List.of());
-            assertThat(this.<Boolean>asked(told -> session.commit(transaction, told))).isTrue();
-            GetOutcome got = asked(told -> session.get(queue, true, told));
-            if (!(got instanceof GetOutcome.Got)) {
+            assertThat(this.<Boolean>callOnEventLoop(result -> session.commit(transaction, result))).isTrue();
+            GetOutcome got = callOnEventLoop(result -> session.get(queue, true, result));
+            if (!(got instanceof GetOutcome.Fetched)) {
                 empty.add(name);
             }
             declared.get(60, TimeUnit.SECONDS);
@@ -98,18 +98,18 @@ class TransactionsBetweenNodesTest {
     }
 
     /// Takes a message, and puts it back in a transaction, again and again.
-    private final class Passing {
+    private final class RepublishingClient {
         final QueueSession session;
         final QueueView queue;
-        final List<String> noticed;
+        final List<String> problems;
         volatile int passed;
         volatile boolean over;
         volatile boolean ended;
 
-        Passing(QueueSession session, QueueView queue, List<String> noticed) {
+        RepublishingClient(QueueSession session, QueueView queue, List<String> problems) {
             this.session = session;
             this.queue = queue;
-            this.noticed = noticed;
+            this.problems = problems;
         }
 
         /// Event loop, as what follows.
@@ -123,12 +123,12 @@ class TransactionsBetweenNodesTest {
 
         private void taken(GetOutcome outcome) {
             switch (outcome) {
-                case GetOutcome.Got(Delivery delivery, long _) -> {
+                case GetOutcome.Fetched(Delivery delivery, long _) -> {
                     Transaction transaction =
                             new Transaction(
                                     List.of(published(queue, number(delivery))),
                                     List.of(
-                                            new Transaction.Settled(
+                                            new Transaction.PendingSettlement(
                                                     queue,
                                                     null,
                                                     delivery.sequence(),
@@ -137,7 +137,7 @@ class TransactionsBetweenNodesTest {
                 }
                 case GetOutcome.Empty _ -> eventLoop.execute(this::take);
                 case GetOutcome.Failed failed -> {
-                    noticed.add(failed.toString());
+                    problems.add(failed.toString());
                     ended = true;
                 }
             }
@@ -147,7 +147,7 @@ class TransactionsBetweenNodesTest {
             if (done) {
                 passed++;
             } else {
-                noticed.add("a transaction failed");
+                problems.add("a transaction failed");
             }
             take();
         }
@@ -155,43 +155,43 @@ class TransactionsBetweenNodesTest {
 
     /// The clients were there before the queue had a second copy.
     @Test
-    void theFirstChangeOfTheLeaderIsNoEvent() throws Exception {
-        ClusterNode here = nodes.node(1);
+    void firstLeaderChangeIsTransparent() throws Exception {
+        MessagingTestNode here = nodes.node(1);
         QueueView queue = here.declare("ring");
-        List<String> noticed = new CopyOnWriteArrayList<>();
-        List<Passing> all = new ArrayList<>();
+        List<String> problems = new CopyOnWriteArrayList<>();
+        List<RepublishingClient> all = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            QueueSession session = here.messaging.open(eventLoop, "client-" + i);
+            QueueSession session = here.messaging.openSession(eventLoop, "client-" + i);
             Transaction first = new Transaction(List.of(published(queue, i)), List.of());
-            assertThat(this.<Boolean>asked(told -> session.commit(first, told))).isTrue();
-            all.add(new Passing(session, queue, noticed));
+            assertThat(this.<Boolean>callOnEventLoop(result -> session.commit(first, result))).isTrue();
+            all.add(new RepublishingClient(session, queue, problems));
         }
         all.forEach(one -> eventLoop.execute(one::take));
-        nodes.letAllVote();
-        goOn(all, noticed);
-        nodes.handOverTo(2);
-        goOn(all, noticed);
+        nodes.promoteAllToVoters();
+        awaitProgress(all, problems);
+        nodes.transferLeadershipTo(2);
+        awaitProgress(all, problems);
         all.forEach(one -> one.over = true);
-        await().atMost(LONG).until(() -> all.stream().allMatch(one -> one.ended));
-        assertThat(noticed).isEmpty();
+        await().atMost(TIMEOUT).until(() -> all.stream().allMatch(one -> one.ended));
+        assertThat(problems).isEmpty();
         List<Long> left = new ArrayList<>();
-        QueueSession reader = here.messaging.open(eventLoop, "reader");
-        while (this.<GetOutcome>asked(told -> reader.get(queue, true, told))
-                instanceof GetOutcome.Got got) {
+        QueueSession reader = here.messaging.openSession(eventLoop, "reader");
+        while (this.<GetOutcome>callOnEventLoop(result -> reader.get(queue, true, result))
+                instanceof GetOutcome.Fetched got) {
             left.add(number(got.delivery()));
         }
         assertThat(left).hasSize(all.size()).doesNotHaveDuplicates();
     }
 
     /// Until each of them has passed on some more.
-    private static void goOn(List<Passing> all, List<String> noticed) {
+    private static void awaitProgress(List<RepublishingClient> all, List<String> problems) {
         List<Integer> enough = all.stream().map(one -> one.passed + 2).toList();
-        await().atMost(LONG)
+        await().atMost(TIMEOUT)
                 .until(
                         () -> {
                             for (int i = 0; i < all.size(); i++) {
                                 if (all.get(i).passed < enough.get(i)) {
-                                    return !noticed.isEmpty();
+                                    return !problems.isEmpty();
                                 }
                             }
                             return true;

@@ -5,10 +5,10 @@ import io.mainstay.head.amqp.wire.Method;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.MethodWriter;
 import io.mainstay.head.amqp.wire.ReplyCode;
-import io.mainstay.messaging.api.Clients.ChannelInfo;
+import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.Traffic;
+import io.mainstay.messaging.api.TrafficCounters;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -288,7 +288,7 @@ final class AmqpChannel {
             throws AmqpException {
         switch (outcome) {
             case TopologyOutcome.Done done -> then.accept(done);
-            case TopologyOutcome.Refused(TopologyOutcome.Reason reason, String message) ->
+            case TopologyOutcome.Rejected(TopologyOutcome.Reason reason, String message) ->
                     throw TopologyCalls.error(reason, message);
             case TopologyOutcome.Unknown(String message) ->
                     throw new AmqpException(ReplyCode.INTERNAL_ERROR, message);
@@ -339,7 +339,7 @@ final class AmqpChannel {
         }
         closed = true;
         connection.shared().quotas().channelClosed(connection.peer().user());
-        connection.shared().messaging().traffic().one(Traffic.Count.CHANNELS_CLOSED);
+        connection.shared().messaging().traffic().increment(TrafficCounters.Counter.CHANNELS_CLOSED);
         assembler.release();
         for (Command command : inbox) {
             connection.waitsNoMore(command);

@@ -9,7 +9,7 @@ import io.mainstay.head.base.TlsKeys;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
-import io.mainstay.messaging.api.HeldMessages;
+import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.platform.Platform;
@@ -42,7 +42,7 @@ public final class AmqpHead implements Head {
                 platform,
                 PublishAlarm.never(),
                 FencingTokenValidator.NONE,
-                HeldMessages.NONE);
+                HalfMessageStore.NONE);
     }
 
     /// Listens; returns when clients are served.
@@ -55,7 +55,7 @@ public final class AmqpHead implements Head {
             Platform platform,
             PublishAlarm alarm,
             FencingTokenValidator fences,
-            HeldMessages held)
+            HalfMessageStore held)
             throws PortUnavailableException {
         // Beats and the handshake's own time see to silent sockets.
         TcpServer<AmqpConnection> server =
@@ -63,8 +63,8 @@ public final class AmqpHead implements Head {
                         "amqp",
                         new TcpLimits(
                                 config.maxConnections() + AmqpLimits.SPARE_SOCKETS, Duration.ZERO));
-        DirectReplies replies = new DirectReplies(messaging.replies());
-        messaging.replies().serve(replies);
+        DirectReplies replies = new DirectReplies(messaging.replyForwarder());
+        messaging.replyForwarder().registerReceiver(replies);
         Shared shared =
                 new Shared(
                         config,
@@ -97,7 +97,7 @@ public final class AmqpHead implements Head {
                 head.close();
             }
         }
-        alarm.listen(() -> server.each(AmqpConnection::alarmChanged));
+        alarm.addListener(() -> server.each(AmqpConnection::alarmChanged));
         return head;
     }
 

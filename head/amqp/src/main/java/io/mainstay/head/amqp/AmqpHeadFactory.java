@@ -13,7 +13,7 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.TlsKeys;
-import io.mainstay.messaging.api.HeldMessages;
+import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
 
@@ -131,7 +131,7 @@ public final class AmqpHeadFactory implements HeadFactory {
                 context.platform(),
                 context.services().get(PublishAlarm.class),
                 context.services().find(FencingTokenValidator.class).orElse(FencingTokenValidator.NONE),
-                context.services().find(HeldMessages.class).orElse(HeldMessages.NONE));
+                context.services().find(HalfMessageStore.class).orElse(HalfMessageStore.NONE));
     }
 
     private static AmqpHeadConfig.@Nullable Tls tls(HeadContext context) {

@@ -49,14 +49,14 @@ final class Blocking {
 
     /// The alarm rings, or ends.
     void changed() {
-        boolean now = publisher && (leaderless || alarm.blocked());
+        boolean now = publisher && (leaderless || alarm.isBlocked());
         if (now == told) {
             return;
         }
         told = now;
         blocked &= now;
         if (tellable && now) {
-            out.connectionBlocked(alarm.blocked() ? alarm.reason() : LEADERLESS);
+            out.connectionBlocked(alarm.isBlocked() ? alarm.reason() : LEADERLESS);
         } else if (tellable) {
             out.bare(0, MethodId.CONNECTION_UNBLOCKED);
         }

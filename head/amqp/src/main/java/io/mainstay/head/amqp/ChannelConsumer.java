@@ -3,7 +3,7 @@ package io.mainstay.head.amqp;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
-import io.mainstay.messaging.api.Clients.ConsumerInfo;
+import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.QueueConsumer;
@@ -115,7 +115,7 @@ final class ChannelConsumer implements DeliveryListener {
     }
 
     @Override
-    public void subscribed(QueueConsumer consumer) {
+    public void onSubscribed(QueueConsumer consumer) {
         handle = consumer;
         subscribed = true;
         channel.answered(
@@ -129,7 +129,7 @@ final class ChannelConsumer implements DeliveryListener {
     }
 
     @Override
-    public void refused(QueueConsumer consumer, TopologyOutcome.Reason reason, String message) {
+    public void onRejected(QueueConsumer consumer, TopologyOutcome.Reason reason, String message) {
         consuming.ended(this);
         channel.answered(
                 MethodId.BASIC_CONSUME,
@@ -143,7 +143,7 @@ final class ChannelConsumer implements DeliveryListener {
     }
 
     @Override
-    public void delivered(QueueConsumer consumer, Delivery delivery) {
+    public void onDelivery(QueueConsumer consumer, Delivery delivery) {
         StoredMessage message = delivery.message();
         channel.connection().delivering(message.bodyBytes());
         if (channel.closed()) {
@@ -182,19 +182,19 @@ final class ChannelConsumer implements DeliveryListener {
     }
 
     @Override
-    public void deliveredAll() {
+    public void onDeliveryBatchEnd() {
         channel.connection().deliveredAll();
     }
 
     @Override
-    public void cancelled(QueueConsumer consumer, String why) {
+    public void onCancelled(QueueConsumer consumer, String why) {
         if (channel.closed()) {
             return;
         }
         consuming.ended(this);
         if (!subscribed) {
             // It ended before it began: the client waits for an answer.
-            refused(consumer, TopologyOutcome.Reason.NOT_FOUND, why);
+            onRejected(consumer, TopologyOutcome.Reason.NOT_FOUND, why);
             return;
         }
         if (channel.connection().peer().can("consumer_cancel_notify")) {
@@ -204,7 +204,7 @@ final class ChannelConsumer implements DeliveryListener {
     }
 
     @Override
-    public void timedOut(QueueConsumer consumer, long sequence, long timeoutMs) {
+    public void onAckTimeout(QueueConsumer consumer, long sequence, long timeoutMs) {
         channel.connection()
                 .failed(
                         channel,
@@ -281,13 +281,13 @@ final class ChannelConsumer implements DeliveryListener {
         if (handle == null) {
             then.run();
         } else {
-            handle.takeTurn(then);
+            handle.claimWindowCredit(then);
         }
     }
 
     void windowOpened() {
         if (handle != null) {
-            handle.windowOpened();
+            handle.onWindowOpened();
         }
     }
 

@@ -32,14 +32,14 @@ final class ChannelWindow implements DeliveryWindow {
     }
 
     @Override
-    public boolean tryTake(int bytes) {
+    public boolean tryAcquire(int bytes) {
         if (!take()) {
             refuse();
             if (!take()) {
                 return false;
             }
         }
-        if (connection.tryTake(bytes)) {
+        if (connection.tryAcquire(bytes)) {
             return true;
         }
         change(-1);
@@ -47,14 +47,14 @@ final class ChannelWindow implements DeliveryWindow {
     }
 
     @Override
-    public boolean hasRoom() {
+    public boolean hasCapacity() {
         if (!mayTake(unsettled.get())) {
             refuse();
             if (!mayTake(unsettled.get())) {
                 return false;
             }
         }
-        return connection.hasRoom();
+        return connection.hasCapacity();
     }
 
     private boolean mayTake(int present) {
@@ -77,15 +77,15 @@ final class ChannelWindow implements DeliveryWindow {
         private volatile boolean waits;
 
         @Override
-        public boolean tryTake(int bytes) {
-            boolean taken = mayTry() && ChannelWindow.this.tryTake(bytes);
+        public boolean tryAcquire(int bytes) {
+            boolean taken = mayTry() && ChannelWindow.this.tryAcquire(bytes);
             waits = !taken;
             return taken;
         }
 
         @Override
-        public boolean hasRoom() {
-            boolean room = mayTry() && ChannelWindow.this.hasRoom();
+        public boolean hasCapacity() {
+            boolean room = mayTry() && ChannelWindow.this.hasCapacity();
             if (!room) {
                 waits = true;
             }
@@ -98,8 +98,8 @@ final class ChannelWindow implements DeliveryWindow {
         }
 
         @Override
-        public void giveBack(int bytes) {
-            ChannelWindow.this.giveBack(bytes);
+        public void release(int bytes) {
+            ChannelWindow.this.release(bytes);
         }
 
         boolean waits() {
@@ -128,13 +128,13 @@ final class ChannelWindow implements DeliveryWindow {
 
     private final class WithoutAck implements DeliveryWindow {
         @Override
-        public boolean tryTake(int bytes) {
-            return !stays() && connection.tryTake(bytes);
+        public boolean tryAcquire(int bytes) {
+            return !stays() && connection.tryAcquire(bytes);
         }
 
         @Override
-        public boolean hasRoom() {
-            return !stays() && connection.hasRoom();
+        public boolean hasCapacity() {
+            return !stays() && connection.hasCapacity();
         }
 
         /// Whether the channel holds its most.
@@ -147,8 +147,8 @@ final class ChannelWindow implements DeliveryWindow {
         }
 
         @Override
-        public void giveBack(int bytes) {
-            connection.giveBack(bytes);
+        public void release(int bytes) {
+            connection.release(bytes);
         }
     }
 
@@ -199,9 +199,9 @@ final class ChannelWindow implements DeliveryWindow {
     }
 
     @Override
-    public void giveBack(int bytes) {
+    public void release(int bytes) {
         change(-1);
-        connection.giveBack(bytes);
+        connection.release(bytes);
         open();
     }
 

@@ -3,9 +3,9 @@ package io.mainstay.head.amqp;
 import io.mainstay.head.amqp.Handshake.Peer;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.ReplyCode;
-import io.mainstay.messaging.api.Clients.ChannelInfo;
-import io.mainstay.messaging.api.Clients.ClientConnection;
-import io.mainstay.messaging.api.Clients.ConnectionInfo;
+import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
+import io.mainstay.messaging.api.ClientConnections.ClientConnection;
+import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

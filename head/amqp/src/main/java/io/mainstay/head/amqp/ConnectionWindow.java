@@ -22,7 +22,7 @@ final class ConnectionWindow implements DeliveryWindow {
     }
 
     @Override
-    public boolean tryTake(int bytes) {
+    public boolean tryAcquire(int bytes) {
         if (take(bytes)) {
             return true;
         }
@@ -44,7 +44,7 @@ final class ConnectionWindow implements DeliveryWindow {
     }
 
     @Override
-    public boolean hasRoom() {
+    public boolean hasCapacity() {
         if (used.get() < AmqpLimits.UNWRITTEN_BYTES) {
             return true;
         }
@@ -53,7 +53,7 @@ final class ConnectionWindow implements DeliveryWindow {
     }
 
     @Override
-    public void giveBack(int bytes) {
+    public void release(int bytes) {
         written(cost(bytes));
     }
 

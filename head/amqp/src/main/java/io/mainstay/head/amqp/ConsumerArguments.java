@@ -5,7 +5,7 @@ import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.message.FieldTable;
-import io.mainstay.messaging.message.FieldTypes;
+import io.mainstay.messaging.message.FieldTypeNames;
 import io.mainstay.messaging.message.FieldValue;
 
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ final class ConsumerArguments {
                     ReplyCode.PRECONDITION_FAILED,
                     "invalid arg '%s' for queue '%s' in vhost '%s': \"expected integer, got %s\""
                             .formatted(
-                                    PRIORITY, queue.name(), queue.vhost(), FieldTypes.name(value)));
+                                    PRIORITY, queue.name(), queue.vhost(), FieldTypeNames.name(value)));
         }
         return Math.clamp(number, Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
@@ -49,7 +49,7 @@ final class ConsumerArguments {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
                     "invalid arg '%s' for %s: {unacceptable_type,%s}"
-                            .formatted(FAILOVER, Names.shown(queue), FieldTypes.name(value)));
+                            .formatted(FAILOVER, Names.shown(queue), FieldTypeNames.name(value)));
         }
     }
 

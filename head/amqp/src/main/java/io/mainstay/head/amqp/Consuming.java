@@ -4,7 +4,7 @@ import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.Method;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
-import io.mainstay.messaging.api.Clients.ConsumerInfo;
+import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
@@ -186,15 +186,15 @@ final class Consuming {
     private void got(QueueView queue, boolean autoAck, GetOutcome outcome) {
         if (channel.closed()
                 && !autoAck
-                && outcome instanceof GetOutcome.Got(Delivery late, long left)) {
-            channel.connection().session().settleGot(queue, late.sequence(), Settlement.REQUEUE);
+                && outcome instanceof GetOutcome.Fetched(Delivery late, long left)) {
+            channel.connection().session().settleFetched(queue, late.sequence(), Settlement.REQUEUE);
         }
         channel.answered(MethodId.BASIC_GET, outcome, it -> tell(queue, autoAck, it));
     }
 
     private void tell(QueueView queue, boolean autoAck, GetOutcome outcome) throws AmqpException {
         switch (outcome) {
-            case GetOutcome.Got(Delivery delivery, long readyLeft) -> {
+            case GetOutcome.Fetched(Delivery delivery, long readyLeft) -> {
                 StoredMessage message = delivery.message();
                 delivered.add(1);
                 long tag = autoAck ? settling.skip() : settling.add(queue, delivery.sequence());

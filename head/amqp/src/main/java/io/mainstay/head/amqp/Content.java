@@ -169,7 +169,7 @@ final class Content implements OutgoingMessage, RoutedMessage {
         ByteBuffer bytes =
                 ByteBuffer.allocate(
                         StoredMessage.bytes(exchange, key, head.remaining(), bodyBytes));
-        StoredMessage.writeHead(bytes, exchange, key, head);
+        StoredMessage.writePrefix(bytes, exchange, key, head);
         copyBody(bytes);
         return new StoredMessage(bytes.flip());
     }
@@ -196,6 +196,6 @@ final class Content implements OutgoingMessage, RoutedMessage {
 
     @Override
     public long delayMs() {
-        return DelayHeader.ms(properties.headers());
+        return DelayHeader.delayMs(properties.headers());
     }
 }

@@ -3,7 +3,7 @@ package io.mainstay.head.amqp;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.MessageSpan;
 import io.mainstay.messaging.api.MessageSpan.Outcome;
-import io.mainstay.messaging.api.MessageTraces;
+import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
 import io.netty.util.collection.LongObjectHashMap;
@@ -12,17 +12,17 @@ import io.netty.util.collection.LongObjectMap;
 /// The spans of a channel's deliveries until they are settled, by delivery tag. Event loop only.
 final class DeliverySpans {
 
-    private final MessageTraces traces;
+    private final MessageSpanFactory traces;
     private final LongObjectMap<MessageSpan> unsettled = new LongObjectHashMap<>();
 
-    DeliverySpans(MessageTraces traces) {
+    DeliverySpans(MessageSpanFactory traces) {
         this.traces = traces;
     }
 
     /// @param method see [MessageTraces#deliver]
     /// @param autoAck it is settled already
     void handedOut(QueueView queue, Delivery delivery, String method, long tag, boolean autoAck) {
-        MessageSpan span = traces.deliver(queue, delivery, method, tag);
+        MessageSpan span = traces.startDelivery(queue, delivery, method, tag);
         if (span == null) {
             return;
         }

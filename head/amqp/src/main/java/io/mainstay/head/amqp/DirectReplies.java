@@ -1,6 +1,6 @@
 package io.mainstay.head.amqp;
 
-import io.mainstay.messaging.api.FarReplies;
+import io.mainstay.messaging.api.DirectReplyForwarder;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.platform.Secrets;
 
@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /// RabbitMQ's direct reply-to: a consumer of the pseudo queue [#QUEUE] is reached by a name that only those know to whom it wrote. No queue is
 /// involved, and a reply to nobody is unroutable. The name ends with the node at which its client is. Thread-safe.
-final class DirectReplies implements FarReplies.Receivers {
+final class DirectReplies implements DirectReplyForwarder.LocalReplyReceiver {
 
     static final String QUEUE = "amq.rabbitmq.reply-to";
 
@@ -26,21 +26,21 @@ final class DirectReplies implements FarReplies.Receivers {
     private static final Pattern NODE = Pattern.compile("\\d{1,9}");
     private static final int NOWHERE = -1;
 
-    private final FarReplies far;
+    private final DirectReplyForwarder far;
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
 
     /// Of a node without others.
     DirectReplies() {
-        this(FarReplies.NONE);
+        this(DirectReplyForwarder.NONE);
     }
 
-    DirectReplies(FarReplies far) {
+    DirectReplies(DirectReplyForwarder far) {
         this.far = far;
     }
 
     /// The routing key by which the receiver is reached from now on.
     String register(Receiver receiver) {
-        String key = PREFIX + Secrets.text(16) + "." + far.here();
+        String key = PREFIX + Secrets.text(16) + "." + far.localNodeId();
         receivers.put(key, receiver);
         return key;
     }
@@ -56,7 +56,7 @@ final class DirectReplies implements FarReplies.Receivers {
     /// The other node that the name speaks of, or -1.
     private int elsewhere(String key) {
         String node = key.substring(key.lastIndexOf('.') + 1);
-        return !NODE.matcher(node).matches() || Integer.parseInt(node) == far.here()
+        return !NODE.matcher(node).matches() || Integer.parseInt(node) == far.localNodeId()
                 ? NOWHERE
                 : Integer.parseInt(node);
     }
@@ -70,7 +70,7 @@ final class DirectReplies implements FarReplies.Receivers {
         if (receiver != null) {
             receiver.reply(message.get());
         } else if (node != NOWHERE) {
-            far.reply(node, key, message.get());
+            far.forward(node, key, message.get());
         }
         return receiver != null || node != NOWHERE;
     }
@@ -81,17 +81,17 @@ final class DirectReplies implements FarReplies.Receivers {
         if (receivers.containsKey(key) || node == NOWHERE) {
             done.accept(receivers.containsKey(key));
         } else {
-            far.find(node, key, done);
+            far.checkConsumer(node, key, done);
         }
     }
 
     @Override
-    public boolean has(String key) {
+    public boolean hasConsumer(String key) {
         return receivers.containsKey(key);
     }
 
     @Override
-    public void reply(String key, StoredMessage message) {
+    public void onReply(String key, StoredMessage message) {
         Receiver receiver = receivers.get(key);
         if (receiver != null) {
             receiver.reply(message);

@@ -17,7 +17,7 @@ final class ExclusiveQueues {
 
     /// @throws AmqpException 405 if the queue belongs to another connection
     void check(QueueView queue) throws AmqpException {
-        if (queue.exclusive() && !queue.owner().equals(connectionId)) {
+        if (queue.isExclusive() && !queue.owner().equals(connectionId)) {
             throw new AmqpException(
                     ReplyCode.RESOURCE_LOCKED,
                     "cannot obtain exclusive access to locked queue '%s' in vhost '%s'. It could be originally declared on another connection or the exclusive property value does not match that of the original declaration."

@@ -3,7 +3,7 @@ package io.mainstay.head.amqp;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.ComposedMessage;
-import io.mainstay.messaging.api.HeldMessages;
+import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
@@ -52,17 +52,17 @@ final class HoldMethods {
                     "%s, %s and %s need a channel in confirm mode"
                             .formatted(HOLD, COMMIT, ROLLBACK));
         }
-        HeldMessages held = channel.connection().shared().held();
+        HalfMessageStore held = channel.connection().shared().held();
         if (has(content, HOLD)) {
-            HeldMessages.Held message = held(content);
-            return done -> held.hold(message, done);
+            HalfMessageStore.PreparedMessage message = held(content);
+            return done -> held.prepare(message, done);
         }
         boolean send = has(content, COMMIT);
         String id = String.valueOf(content.get().get(send ? COMMIT : ROLLBACK));
-        return done -> held.decide(id, send, done);
+        return done -> held.resolve(id, send, done);
     }
 
-    private HeldMessages.Held held(Content content) throws AmqpException {
+    private HalfMessageStore.PreparedMessage held(Content content) throws AmqpException {
         MessageProperties properties = content.read();
         String id = properties.messageId();
         if (id == null || !id.matches("[\\p{Graph}&&\\p{ASCII}]{1,128}")) {
@@ -71,11 +71,11 @@ final class HoldMethods {
                     "a message with %s has a message_id of 1 to 128 printable characters without spaces, by which it is committed"
                             .formatted(HOLD));
         }
-        if (content.heldBytes() > HeldMessages.MOST_BYTES) {
+        if (content.heldBytes() > HalfMessageStore.MAX_BYTES) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
                     "a message with %s has at most %s bytes"
-                            .formatted(HOLD, HeldMessages.MOST_BYTES));
+                            .formatted(HOLD, HalfMessageStore.MAX_BYTES));
         }
         // The question goes there by the default exchange.
         channel.connection().rights().exchange(Operation.WRITE, "");
@@ -87,7 +87,7 @@ final class HoldMethods {
         }
         byte[] body = new byte[content.bodyBytes()];
         content.copiedBody().get(body);
-        return new HeldMessages.Held(
+        return new HalfMessageStore.PreparedMessage(
                 id,
                 channel.connection().peer().vhost(),
                 channel.connection().peer().user(),

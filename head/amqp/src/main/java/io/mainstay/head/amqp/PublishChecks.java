@@ -4,7 +4,7 @@ import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableException;
-import io.mainstay.messaging.message.FieldTypes;
+import io.mainstay.messaging.message.FieldTypeNames;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.MessageProperties.Property;
 import io.mainstay.messaging.message.PublishId;
@@ -88,7 +88,7 @@ final class PublishChecks {
         }
         if (id != null) {
             content.publishId(id);
-            content.properties(properties.withHeaders(PublishId.without(headers)));
+            content.properties(properties.withHeaders(PublishId.stripHeaders(headers)));
         }
     }
 
@@ -173,7 +173,7 @@ final class PublishChecks {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
                     "invalid message: {unacceptable_type_in_header,\"%s\",%s}"
-                            .formatted(name, FieldTypes.name(header)));
+                            .formatted(name, FieldTypeNames.name(header)));
         }
         if (keys.size() + values.size() > AmqpLimits.COPIES) {
             throw new AmqpException(

@@ -1,14 +1,14 @@
 package io.mainstay.head.amqp;
 
-import io.mainstay.messaging.api.Traffic;
-import io.mainstay.messaging.api.Traffic.Count;
+import io.mainstay.messaging.api.TrafficCounters;
+import io.mainstay.messaging.api.TrafficCounters.Counter;
 
 /// What one channel published in this turn; [Traffic] hears of it at the turn's end. Event loop only.
 final class PublishCounts {
 
-    private final Traffic traffic;
+    private final TrafficCounters traffic;
     private final String vhost;
-    private final int[] sizes = new int[Traffic.sizeClasses()];
+    private final int[] sizes = new int[TrafficCounters.sizeBucketCount()];
     private long bytes;
     private long received;
     private long toConfirm;
@@ -18,11 +18,11 @@ final class PublishCounts {
     /// The exchange of the latest message: most channels publish to one.
     private String exchange = "";
 
-    private Traffic.Exchange ofExchange;
+    private TrafficCounters.ExchangeCounters ofExchange;
     private long in;
     private long out;
 
-    PublishCounts(Traffic traffic, String vhost) {
+    PublishCounts(TrafficCounters traffic, String vhost) {
         this.traffic = traffic;
         this.vhost = vhost;
         this.ofExchange = traffic.exchange(vhost, exchange);
@@ -34,7 +34,7 @@ final class PublishCounts {
         received++;
         toConfirm += isToBeConfirmed ? 1 : 0;
         bytes += bodyBytes;
-        sizes[Traffic.sizeClass(bodyBytes)]++;
+        sizes[TrafficCounters.sizeBucket(bodyBytes)]++;
     }
 
     /// It goes to that many queues.
@@ -46,7 +46,7 @@ final class PublishCounts {
 
     /// It reached no queue.
     void unroutable(boolean givenBack) {
-        traffic.one(givenBack ? Count.RETURNED : Count.DROPPED);
+        traffic.increment(givenBack ? Counter.RETURNED : Counter.DROPPED);
     }
 
     void confirmed() {
@@ -72,8 +72,8 @@ final class PublishCounts {
     void tell() {
         tellExchange();
         if (received > 0) {
-            traffic.add(Count.RECEIVED, received);
-            traffic.add(Count.RECEIVED_CONFIRM, toConfirm);
+            traffic.add(Counter.RECEIVED, received);
+            traffic.add(Counter.RECEIVED_CONFIRM, toConfirm);
             traffic.addSizes(sizes, bytes);
             java.util.Arrays.fill(sizes, 0);
             received = 0;
@@ -81,11 +81,11 @@ final class PublishCounts {
             bytes = 0;
         }
         if (routed > 0) {
-            traffic.add(Count.ROUTED, routed);
+            traffic.add(Counter.ROUTED, routed);
             routed = 0;
         }
         if (confirmed > 0) {
-            traffic.add(Count.CONFIRMED, confirmed);
+            traffic.add(Counter.CONFIRMED, confirmed);
             confirmed = 0;
         }
     }

@@ -3,7 +3,7 @@ package io.mainstay.head.amqp;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.messaging.api.MessageSpan;
 import io.mainstay.messaging.api.MessageSpan.Outcome;
-import io.mainstay.messaging.api.MessageTraces;
+import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 
@@ -15,18 +15,18 @@ import java.util.Set;
 /// The spans of a channel's publishes. Those that messaging has not answered are known here, for the end of the channel. Event loop only.
 final class PublishSpans {
 
-    private final MessageTraces traces;
+    private final MessageSpanFactory traces;
     private final String vhost;
     private final Set<MessageSpan> unanswered = new HashSet<>();
 
-    PublishSpans(MessageTraces traces, String vhost) {
+    PublishSpans(MessageSpanFactory traces, String vhost) {
         this.traces = traces;
         this.vhost = vhost;
     }
 
     /// A message is to be published: it has a span from here on, if it is traced.
     void begin(Content content) {
-        content.span(traces.publish(vhost, content));
+        content.span(traces.startPublish(vhost, content));
     }
 
     /// The message was refused.
@@ -59,12 +59,12 @@ final class PublishSpans {
         if (span == null) {
             return listener;
         }
-        span.routed(queues);
+        span.recordQueueCount(queues);
         unanswered.add(span);
         return (sequence, outcome) -> {
             unanswered.remove(span);
             tell(span, outcome);
-            listener.published(sequence, outcome);
+            listener.onPublishOutcome(sequence, outcome);
         };
     }
 

@@ -5,7 +5,7 @@ import io.mainstay.head.amqp.wire.Method.BasicPublish;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.MessageSpan.Outcome;
-import io.mainstay.messaging.api.MessageTraces;
+import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
@@ -48,7 +48,7 @@ final class Publishing implements PublishListener {
                 new PublishCounts(
                         channel.connection().shared().messaging().traffic(),
                         channel.connection().peer().vhost());
-        MessageTraces traces = channel.connection().shared().messaging().traces();
+        MessageSpanFactory traces = channel.connection().shared().messaging().tracer();
         this.spans =
                 traces == null
                         ? null
@@ -140,7 +140,7 @@ final class Publishing implements PublishListener {
                         channel.connection()
                                 .onLoop(
                                         () ->
-                                                published(
+                                                onPublishOutcome(
                                                         tag,
                                                         done
                                                                 ? PublishOutcome.CONFIRMED
@@ -207,7 +207,7 @@ final class Publishing implements PublishListener {
                 .frames()
                 .content(
                         channel.number(),
-                        content.read().withoutBlindCopies().bytes(),
+                        content.read().withoutBcc().bytes(),
                         content.copiedBody());
         channel.connection().dirty(channel);
     }
@@ -220,7 +220,7 @@ final class Publishing implements PublishListener {
     }
 
     @Override
-    public void published(long sequence, PublishOutcome outcome) {
+    public void onPublishOutcome(long sequence, PublishOutcome outcome) {
         unanswered--;
         if (sequence != UNCONFIRMED && confirms != null) {
             boolean confirmed = outcome == PublishOutcome.CONFIRMED;

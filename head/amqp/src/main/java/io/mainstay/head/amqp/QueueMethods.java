@@ -13,7 +13,7 @@ import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyView.Operation;
-import io.mainstay.messaging.api.Traffic;
+import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.platform.Secrets;
@@ -47,7 +47,7 @@ final class QueueMethods {
         VhostView vhost = connection.vhost();
         Rights rights = connection.rights();
         rights.queue(Operation.CONFIGURE, full);
-        connection.shared().messaging().traffic().one(Traffic.Count.QUEUES_DECLARED);
+        connection.shared().messaging().traffic().increment(TrafficCounters.Counter.QUEUES_DECLARED);
         QueueView present = vhost.queue(full);
         if (present != null) {
             connection.exclusive().check(present);
@@ -273,7 +273,7 @@ final class QueueMethods {
     }
 
     private void deleted(CountOutcome outcome, boolean noWait) throws AmqpException {
-        if (outcome instanceof CountOutcome.Refused(Reason reason, String message)
+        if (outcome instanceof CountOutcome.Rejected(Reason reason, String message)
                 && reason == Reason.NOT_FOUND) {
             // Somebody else was faster: it is gone, as the client wants it.
             counted(new CountOutcome.Done(0), noWait, MethodId.QUEUE_DELETE_OK);
@@ -289,7 +289,7 @@ final class QueueMethods {
                     channel.out().messageCount(channel.number(), id, messages);
                 }
             }
-            case CountOutcome.Refused(Reason reason, String message) ->
+            case CountOutcome.Rejected(Reason reason, String message) ->
                     throw TopologyCalls.error(reason, message);
         }
     }

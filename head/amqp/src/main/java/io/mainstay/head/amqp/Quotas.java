@@ -34,13 +34,13 @@ final class Quotas {
             throw notAllowed(
                     "connection refused: node connection limit (%s) is reached", maxConnections);
         }
-        long ofVhost = vhost.most(VhostLimit.MAX_CONNECTIONS);
+        long ofVhost = vhost.effectiveLimit(VhostLimit.MAX_CONNECTIONS);
         if (byVhost.getOrDefault(vhost.name(), 0) >= ofVhost) {
             throw notAllowed(
                     "access to vhost '%s' refused for user '%s': connection limit (%s) is reached",
                     vhost.name(), user, ofVhost);
         }
-        long ofUser = view.most(user, UserLimit.MAX_CONNECTIONS);
+        long ofUser = view.effectiveLimit(user, UserLimit.MAX_CONNECTIONS);
         if (byUser.getOrDefault(user, 0) >= ofUser) {
             throw notAllowed(
                     "connection refused for user '%s': user connection limit (%s) is reached",
@@ -60,7 +60,7 @@ final class Quotas {
 
     /// @throws AmqpException 530 if there may be no more; then nothing is counted
     synchronized void openingChannel(String user, TopologyView view) throws AmqpException {
-        long most = view.most(user, UserLimit.MAX_CHANNELS);
+        long most = view.effectiveLimit(user, UserLimit.MAX_CHANNELS);
         if (channelsByUser.getOrDefault(user, 0) >= most) {
             throw notAllowed(
                     "number of channels opened for user '%s' has reached the maximum allowed user limit of (%s)",

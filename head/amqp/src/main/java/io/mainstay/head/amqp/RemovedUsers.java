@@ -2,8 +2,8 @@ package io.mainstay.head.amqp;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.UserInfo;
-import io.mainstay.messaging.api.Clients;
-import io.mainstay.messaging.api.Clients.ClientConnection;
+import io.mainstay.messaging.api.ClientConnections;
+import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -13,19 +13,19 @@ import java.util.stream.Collectors;
 final class RemovedUsers {
 
     private final AccessControl access;
-    private final Clients clients;
+    private final ClientConnections clients;
 
     /// When each one was made: a later one of that name is somebody else. Apply thread only.
     private Map<String, Long> known;
 
-    private RemovedUsers(AccessControl access, Clients clients) {
+    private RemovedUsers(AccessControl access, ClientConnections clients) {
         this.access = access;
         this.clients = clients;
         this.known = present();
     }
 
     /// Before clients are let in.
-    static void watch(AccessControl access, Clients clients) {
+    static void watch(AccessControl access, ClientConnections clients) {
         access.onChange(new RemovedUsers(access, clients)::changed);
     }
 

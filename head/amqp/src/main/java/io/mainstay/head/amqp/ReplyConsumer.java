@@ -44,7 +44,7 @@ final class ReplyConsumer implements DirectReplies.Receiver {
     /// Any thread. A reply to a client that does not read what it has is dropped, as one to a client that has gone.
     @Override
     public void reply(StoredMessage message) {
-        if (!channel.connection().window().tryTake(message.bodyBytes())) {
+        if (!channel.connection().window().tryAcquire(message.bodyBytes())) {
             LOG.info("A direct reply was dropped: its client does not read");
             return;
         }

@@ -82,7 +82,7 @@ final class Rights {
     private void need(Operation operation, String kind, String resource) throws AmqpException {
         TopologyView view = topology.view();
         if (!everything(view)
-                && !(userIsThere() && view.may(entered.name(), vhost, operation, resource))) {
+                && !(userIsThere() && view.isPermitted(entered.name(), vhost, operation, resource))) {
             throw new AmqpException(
                     ReplyCode.ACCESS_REFUSED,
                     "%s access to %s '%s' in vhost '%s' refused for user '%s'"
@@ -97,7 +97,7 @@ final class Rights {
         }
         TopologyView view = topology.view();
         if (!everything(view)
-                && !view.mayTopic(entered.name(), vhost, exchange.name(), operation, routingKey)) {
+                && !view.isTopicPermitted(entered.name(), vhost, exchange.name(), operation, routingKey)) {
             throw new AmqpException(
                     ReplyCode.ACCESS_REFUSED,
                     "%s access to topic '%s' in exchange '%s' in vhost '%s' refused for user '%s'"

@@ -10,7 +10,7 @@ import io.mainstay.head.amqp.wire.MethodWriter;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.Credentials;
 import io.mainstay.messaging.api.QueueSession;
-import io.mainstay.messaging.api.Traffic;
+import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.platform.Secrets;
 import io.netty.buffer.ByteBuf;
@@ -65,7 +65,7 @@ final class RunningConnection {
         this.id = shared.config().nodeName() + "." + Secrets.text(12);
         this.view = new ConnectionView(id, connection, peer);
         this.session =
-                shared.messaging().open(connection.wire().context().executor(), view.info().name());
+                shared.messaging().openSession(connection.wire().context().executor(), view.info().name());
         this.window = new ConnectionWindow(() -> connection.onLoop(this::windowOpened));
         this.half =
                 new HalfMessages(
@@ -73,7 +73,7 @@ final class RunningConnection {
         this.topology = new TopologyCalls(shared.messaging().topology(), connection);
         this.exclusive = new ExclusiveQueues(id, topology);
         this.blocking = new Blocking(shared.alarm(), out(), peer.can("connection.blocked"));
-        shared.messaging().clients().opened(view);
+        shared.messaging().clients().onOpened(view);
     }
 
     // Frames.
@@ -105,7 +105,7 @@ final class RunningConnection {
         }
         shared.quotas().openingChannel(peer.user(), shared.messaging().topology().view());
         channels.put(number, new AmqpChannel(number, this));
-        shared.messaging().traffic().one(Traffic.Count.CHANNELS_OPENED);
+        shared.messaging().traffic().increment(TrafficCounters.Counter.CHANNELS_OPENED);
         view.channels(List.copyOf(channels.values()));
         out().channelOpenOk(number);
     }
@@ -182,7 +182,7 @@ final class RunningConnection {
         shared.gone().leaves(gone);
         session.close(() -> givenBack.complete(null));
         exclusive.deleteAll(() -> deleted.complete(null));
-        shared.messaging().clients().closed(view);
+        shared.messaging().clients().onClosed(view);
     }
 
     boolean left() {
@@ -235,7 +235,7 @@ final class RunningConnection {
     }
 
     private boolean publishedMuch() {
-        boolean much = hasMuchUnderWay(session.bytesUnderWay());
+        boolean much = hasMuchUnderWay(session.pendingBytes());
         long leaderlessMs = much ? session.leaderlessMs() : 0;
         if (leaderlessMs > 0) {
             connection.touchedIn(AmqpLimits.LOOK_FOR_LEADER_MS);
@@ -258,7 +258,7 @@ final class RunningConnection {
     }
 
     private boolean heldBack() {
-        boolean now = session.heldBack();
+        boolean now = session.isThrottled();
         if (now) {
             connection.touchedIn(AmqpLimits.HELD_BACK_MS);
         }

@@ -4,7 +4,7 @@ import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.Delivery;
-import io.mainstay.messaging.api.MessageTraces;
+import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
 
@@ -41,7 +41,7 @@ final class Settling {
     Settling(AmqpChannel channel, TransactionMethods transactions) {
         this.channel = channel;
         this.transactions = transactions;
-        MessageTraces traces = channel.connection().shared().messaging().traces();
+        MessageSpanFactory traces = channel.connection().shared().messaging().tracer();
         this.spans = traces == null ? null : new DeliverySpans(traces);
     }
 
@@ -155,7 +155,7 @@ final class Settling {
         for (Got its : got.values()) {
             channel.connection()
                     .session()
-                    .settleGot(
+                    .settleFetched(
                             its.queue,
                             its.sequences.stream().mapToLong(Long::longValue).toArray(),
                             settlement);

@@ -2,7 +2,7 @@ package io.mainstay.head.amqp;
 
 import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.messaging.api.HeldMessages;
+import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.platform.Clock;
@@ -24,4 +24,4 @@ record Shared(
         Quotas quotas,
         GoneClients gone,
         FencingTokenValidator fences,
-        HeldMessages held) {}
+        HalfMessageStore held) {}

@@ -36,13 +36,13 @@ final class TopologyCalls {
 
     /// `done` runs on the event loop when this node shows what was changed at others, if that can be known.
     void latest(Runnable done) {
-        topology.latest().whenComplete((shown, broken) -> later("a read of the topology", done));
+        topology.awaitLatest().whenComplete((shown, broken) -> later("a read of the topology", done));
     }
 
     /// The connection ends: its exclusive queues go. Nothing is asked again from now on, so that this stays the last word.
     void closed(String owner, Runnable done) {
         closed = true;
-        topology.connectionClosed(owner).whenComplete((outcome, broken) -> later(owner, done));
+        topology.onConnectionClosed(owner).whenComplete((outcome, broken) -> later(owner, done));
     }
 
     private void later(Object what, Runnable action) {

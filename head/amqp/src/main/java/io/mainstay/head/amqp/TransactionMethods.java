@@ -97,12 +97,12 @@ final class TransactionMethods {
         List<HeldPublish> committing = List.copyOf(publishes);
         publishes.clear();
         bytes = 0;
-        List<Transaction.Published> published = new ArrayList<>();
+        List<Transaction.PendingPublish> published = new ArrayList<>();
         for (HeldPublish held : committing) {
             Check.present(publishing, "not wired")
                     .committing(held.content(), held.targets().size());
             if (!held.targets().isEmpty()) {
-                published.add(new Transaction.Published(held.content(), held.targets()));
+                published.add(new Transaction.PendingPublish(held.content(), held.targets()));
             } else if (held.content().publish().mandatory()) {
                 Check.present(publishing, "not wired").giveBack(held.content());
                 PublishSpans.end(held.content(), Outcome.RETURNED);
@@ -110,11 +110,11 @@ final class TransactionMethods {
                 PublishSpans.end(held.content(), Outcome.UNROUTABLE);
             }
         }
-        List<Transaction.Settled> settled =
+        List<Transaction.PendingSettlement> settled =
                 settles.stream()
                         .map(
                                 held ->
-                                        new Transaction.Settled(
+                                        new Transaction.PendingSettlement(
                                                 held.queue(),
                                                 held.consumer(),
                                                 held.sequence(),

@@ -4,7 +4,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.messaging.api.HeldMessages;
+import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.platform.real.RealPlatform;
@@ -53,7 +53,7 @@ final class AmqpFixture implements AutoCloseable {
                         RealPlatform.at(Path.of("target", "unused")),
                         alarm,
                         (lock, token) -> lock.equals("held") && token == 7,
-                        HeldMessages.NONE);
+                        HalfMessageStore.NONE);
     }
 
     ConnectionFactory factory() {

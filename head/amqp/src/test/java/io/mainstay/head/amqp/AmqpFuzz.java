@@ -5,7 +5,7 @@ import ch.qos.logback.classic.Logger;
 
 import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.messaging.api.HeldMessages;
+import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableCodec;
@@ -81,7 +81,7 @@ public final class AmqpFuzz {
                         new Quotas(1),
                         new GoneClients(),
                         FencingTokenValidator.NONE,
-                        HeldMessages.NONE);
+                        HalfMessageStore.NONE);
         AmqpConnection connection = new AmqpConnection(shared, false);
         LocalChannel channel = new LocalChannel();
         connection.addTo(channel.pipeline());

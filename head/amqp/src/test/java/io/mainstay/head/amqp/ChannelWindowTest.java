@@ -22,7 +22,7 @@ class ChannelWindowTest {
     /// Takes until it is refused, and everything is written at once.
     private static int fill(ChannelWindow window, ConnectionWindow connection) {
         int taken = 0;
-        while (taken < 2 * MOST && window.tryTake(0)) {
+        while (taken < 2 * MOST && window.tryAcquire(0)) {
             connection.written(ConnectionWindow.cost(0));
             taken++;
         }
@@ -43,12 +43,12 @@ class ChannelWindowTest {
         assertThat(fill(other, two)).isEqualTo(DeliveriesInHand.LEAST);
 
         assertThat(greedy.settled(1)).as("there is still too much").isFalse();
-        assertThat(greedy.tryTake(0)).isFalse();
+        assertThat(greedy.tryAcquire(0)).isFalse();
         assertThat(opened).hasValue(0);
         greedy.settled(DeliveriesInHand.LEAST + DeliveriesInHand.STEP);
         assertThat(opened).as("both hear that there is room").hasValue(2);
-        assertThat(other.tryTake(0)).isTrue();
-        assertThat(greedy.tryTake(0)).isTrue();
+        assertThat(other.tryAcquire(0)).isTrue();
+        assertThat(greedy.tryAcquire(0)).isTrue();
     }
 
     @Test
@@ -61,7 +61,7 @@ class ChannelWindowTest {
         fill(other, two);
         greedy.end();
         assertThat(opened).hasValue(1);
-        assertThat(greedy.tryTake(0)).isFalse();
+        assertThat(greedy.tryAcquire(0)).isFalse();
         greedy.settled(MOST);
         other.settled(DeliveriesInHand.LEAST);
         assertThat(inHand.count()).isZero();
@@ -78,8 +78,8 @@ class ChannelWindowTest {
                     .start(
                             () -> {
                                 for (int n = 0; n < 200_000; n++) {
-                                    if (window.tryTake(0)) {
-                                        window.giveBack(0);
+                                    if (window.tryAcquire(0)) {
+                                        window.release(0);
                                     }
                                 }
                                 left.countDown();

@@ -1,7 +1,7 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.kernel.cluster.SlotMap;
-import io.mainstay.messaging.api.Clients;
+import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.MessageCounts;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueSession;
@@ -11,7 +11,7 @@ import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
-import io.mainstay.messaging.api.Traffic;
+import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 
@@ -37,10 +37,10 @@ final class FakeMessaging implements Messaging, Topology {
 
     private final TopologyMachine machine = new TopologyMachine(() -> SLOTS);
     private final Map<Long, FakeQueue> queues = new HashMap<>();
-    private final List<Clients.ClientConnection> connections = new CopyOnWriteArrayList<>();
+    private final List<ClientConnections.ClientConnection> connections = new CopyOnWriteArrayList<>();
     private final List<Runnable> held = new ArrayList<>();
     private final Set<String> down = ConcurrentHashMap.newKeySet();
-    private final Traffic traffic = new Traffic();
+    private final TrafficCounters traffic = new TrafficCounters();
     private final List<TopologyChange> elsewhere = new ArrayList<>();
     private boolean holding;
     private volatile boolean leaderless;
@@ -114,7 +114,7 @@ final class FakeMessaging implements Messaging, Topology {
     }
 
     @Override
-    public boolean isUp(QueueView queue) {
+    public boolean isAvailable(QueueView queue) {
         return !down.contains(queue.name());
     }
 
@@ -130,37 +130,37 @@ final class FakeMessaging implements Messaging, Topology {
 
     @Override
     public CompletableFuture<TopologyOutcome> change(TopologyChange change) {
-        return CompletableFuture.completedFuture(apply(new TopologyCommand.Make(1, change)));
+        return CompletableFuture.completedFuture(apply(new TopologyCommand.ApplyChange(1, change)));
     }
 
     @Override
-    public synchronized CompletableFuture<Void> latest() {
+    public synchronized CompletableFuture<Void> awaitLatest() {
         elsewhere.forEach(this::change);
         elsewhere.clear();
         return CompletableFuture.completedFuture(null);
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> connectionClosed(String owner) {
+    public CompletableFuture<TopologyOutcome> onConnectionClosed(String owner) {
         return CompletableFuture.completedFuture(
                 apply(new TopologyCommand.ConnectionClosed(owner)));
     }
 
     @Override
-    public Traffic traffic() {
+    public TrafficCounters traffic() {
         return traffic;
     }
 
     @Override
-    public Clients clients() {
-        return new Clients() {
+    public ClientConnections clients() {
+        return new ClientConnections() {
             @Override
-            public void opened(ClientConnection connection) {
+            public void onOpened(ClientConnection connection) {
                 connections.add(connection);
             }
 
             @Override
-            public void closed(ClientConnection connection) {
+            public void onClosed(ClientConnection connection) {
                 connections.remove(connection);
             }
 
@@ -180,7 +180,7 @@ final class FakeMessaging implements Messaging, Topology {
     }
 
     @Override
-    public QueueSession open(Executor executor, String name) {
+    public QueueSession openSession(Executor executor, String name) {
         return new FakeSession(this, executor);
     }
 

@@ -170,20 +170,20 @@ final class FakeQueue {
                 return false;
             }
             int bytes = queue.ready.firstEntry().getValue().message().bodyBytes();
-            if (spec.window() != null && !spec.window().tryTake(bytes)) {
+            if (spec.window() != null && !spec.window().tryAcquire(bytes)) {
                 return false;
             }
             Entry entry = queue.take(this, spec.autoAck());
             session.later(
                     () -> {
-                        listener.delivered(this, entry.delivery());
-                        listener.deliveredAll();
+                        listener.onDelivery(this, entry.delivery());
+                        listener.onDeliveryBatchEnd();
                     });
             return true;
         }
 
         void queueDeleted() {
-            session.later(() -> listener.cancelled(this, "the queue was deleted"));
+            session.later(() -> listener.onCancelled(this, "the queue was deleted"));
         }
 
         @Override
@@ -214,15 +214,15 @@ final class FakeQueue {
         }
 
         @Override
-        public void windowOpened() {
+        public void onWindowOpened() {
             synchronized (queue.messaging) {
                 queue.pump();
             }
         }
 
         @Override
-        public void takeTurn(Runnable then) {
-            windowOpened();
+        public void claimWindowCredit(Runnable then) {
+            onWindowOpened();
             session.later(then);
         }
 

@@ -11,7 +11,7 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Refused;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.message.StoredMessage;
 
 import java.nio.ByteBuffer;
@@ -52,7 +52,7 @@ final class FakeSession implements QueueSession {
     }
 
     @Override
-    public boolean heldBack() {
+    public boolean isThrottled() {
         return false;
     }
 
@@ -72,7 +72,7 @@ final class FakeSession implements QueueSession {
                                     boolean full = put(stored, copy);
                                     later(
                                             () ->
-                                                    listener.published(
+                                                    listener.onPublishOutcome(
                                                             sequence,
                                                             full
                                                                     ? PublishOutcome.REJECTED
@@ -105,7 +105,7 @@ final class FakeSession implements QueueSession {
                                 key,
                                 message.properties().remaining(),
                                 message.bodyBytes()));
-        StoredMessage.writeHead(bytes, exchange, key, message.properties());
+        StoredMessage.writePrefix(bytes, exchange, key, message.properties());
         message.copyBody(bytes);
         return new StoredMessage(bytes.flip());
     }
@@ -118,7 +118,7 @@ final class FakeSession implements QueueSession {
     }
 
     @Override
-    public long bytesUnderWay() {
+    public long pendingBytes() {
         return published && messaging.leaderless() ? AmqpLimits.UNDER_WAY_BYTES + 1 : 0;
     }
 
@@ -132,14 +132,14 @@ final class FakeSession implements QueueSession {
         synchronized (messaging) {
             FakeQueue queue = messaging.queue(view);
             FakeConsumer consumer = new FakeConsumer(this, queue, spec, listener);
-            if (!messaging.isUp(view)) {
-                later(() -> listener.refused(consumer, Reason.INACCESSIBLE, DOWN));
+            if (!messaging.isAvailable(view)) {
+                later(() -> listener.onRejected(consumer, Reason.INACCESSIBLE, DOWN));
                 return consumer;
             }
             if (queue.exclusivelyConsumed() || (spec.exclusive() && queue.consumers() > 0)) {
                 later(
                         () ->
-                                listener.refused(
+                                listener.onRejected(
                                         consumer,
                                         Reason.ACCESS_REFUSED,
                                         "queue '%s' in vhost '%s' in exclusive use"
@@ -148,7 +148,7 @@ final class FakeSession implements QueueSession {
             }
             consumers.add(consumer);
             queue.consume(consumer);
-            later(() -> listener.subscribed(consumer));
+            later(() -> listener.onSubscribed(consumer));
             queue.pump();
             return consumer;
         }
@@ -156,7 +156,7 @@ final class FakeSession implements QueueSession {
 
     @Override
     public void get(QueueView view, boolean autoAck, Consumer<GetOutcome> done) {
-        if (!messaging.isUp(view)) {
+        if (!messaging.isAvailable(view)) {
             later(() -> done.accept(new GetOutcome.Failed(Reason.INACCESSIBLE, DOWN)));
             return;
         }
@@ -170,12 +170,12 @@ final class FakeSession implements QueueSession {
                             done.accept(
                                     entry == null
                                             ? new GetOutcome.Empty()
-                                            : new GetOutcome.Got(entry.delivery(), left)));
+                                            : new GetOutcome.Fetched(entry.delivery(), left)));
         }
     }
 
     @Override
-    public void settleGot(QueueView queue, long[] sequences, Settlement settlement) {
+    public void settleFetched(QueueView queue, long[] sequences, Settlement settlement) {
         synchronized (messaging) {
             for (long sequence : sequences) {
                 messaging.queue(queue).settle(this, sequence, sequence, settlement);
@@ -189,14 +189,14 @@ final class FakeSession implements QueueSession {
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<Refused> failed) {
+            Consumer<Rejected> failed) {
         throw new UnsupportedOperationException("no method of AMQP looks without taking");
     }
 
     @Override
     public void purge(QueueView queue, Consumer<CountOutcome> done) {
-        if (!messaging.isUp(queue)) {
-            later(() -> done.accept(new CountOutcome.Refused(Reason.INACCESSIBLE, DOWN)));
+        if (!messaging.isAvailable(queue)) {
+            later(() -> done.accept(new CountOutcome.Rejected(Reason.INACCESSIBLE, DOWN)));
             return;
         }
         synchronized (messaging) {
@@ -208,8 +208,8 @@ final class FakeSession implements QueueSession {
     @Override
     public void delete(
             QueueView view, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
-        if (!messaging.isUp(view)) {
-            later(() -> done.accept(new CountOutcome.Refused(Reason.INACCESSIBLE, DOWN)));
+        if (!messaging.isAvailable(view)) {
+            later(() -> done.accept(new CountOutcome.Rejected(Reason.INACCESSIBLE, DOWN)));
             return;
         }
         synchronized (messaging) {
@@ -217,10 +217,10 @@ final class FakeSession implements QueueSession {
             String shown = "queue '%s' in vhost '%s'".formatted(view.name(), view.vhost());
             CountOutcome outcome;
             if (ifUnused && queue.consumers() > 0) {
-                outcome = new CountOutcome.Refused(Reason.PRECONDITION_FAILED, shown + " in use");
+                outcome = new CountOutcome.Rejected(Reason.PRECONDITION_FAILED, shown + " in use");
             } else if (ifEmpty && queue.ready() > 0) {
                 outcome =
-                        new CountOutcome.Refused(Reason.PRECONDITION_FAILED, shown + " not empty");
+                        new CountOutcome.Rejected(Reason.PRECONDITION_FAILED, shown + " not empty");
             } else {
                 outcome = new CountOutcome.Done(queue.ready());
                 var unused =
@@ -233,9 +233,9 @@ final class FakeSession implements QueueSession {
     }
 
     @Override
-    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Refused> failed) {
-        if (!messaging.isUp(queue)) {
-            later(() -> failed.accept(new Refused(Reason.INACCESSIBLE, DOWN)));
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
+        if (!messaging.isAvailable(queue)) {
+            later(() -> failed.accept(new Rejected(Reason.INACCESSIBLE, DOWN)));
             return;
         }
         QueueStats stats = messaging.stats(queue);
@@ -246,7 +246,7 @@ final class FakeSession implements QueueSession {
     public void commit(Transaction transaction, Consumer<Boolean> done) {
         synchronized (messaging) {
             transaction.publishes().forEach(p -> put(stored(p.message()), p.targets()));
-            for (Transaction.Settled settled : transaction.settles()) {
+            for (Transaction.PendingSettlement settled : transaction.settlements()) {
                 Object holder = settled.consumer() == null ? this : settled.consumer();
                 messaging
                         .queue(settled.queue())

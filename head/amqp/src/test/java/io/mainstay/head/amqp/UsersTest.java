@@ -84,7 +84,7 @@ class UsersTest {
                 () -> connect("app", "secret"),
                 "NOT_ALLOWED - access to vhost '/' refused for user 'app'");
         messaging.apply(
-                new TopologyCommand.Make(
+                new TopologyCommand.ApplyChange(
                         1, new PutPermission("app", "/", "^app-.*", "^app-.*", "^read-.*")));
         try (Connection connection = connect("app", "secret")) {
             Channel own = connection.createChannel();
@@ -138,7 +138,7 @@ class UsersTest {
 
     @Test
     void whoIsRemovedWhileItComesInGoesAgain() {
-        messaging.apply(new TopologyCommand.Make(1, new PutPermission("root", "/", ".*", "", "")));
+        messaging.apply(new TopologyCommand.ApplyChange(1, new PutPermission("root", "/", ".*", "", "")));
         users.change(null);
         refused(() -> connect("root", "secret"), "refused for user 'root'");
     }
@@ -228,7 +228,7 @@ class UsersTest {
     }
 
     private void make(TopologyChange change) {
-        assertThat(messaging.apply(new TopologyCommand.Make(1, change)))
+        assertThat(messaging.apply(new TopologyCommand.ApplyChange(1, change)))
                 .isInstanceOf(TopologyOutcome.Done.class);
     }
 
@@ -301,7 +301,7 @@ class UsersTest {
         }
 
         @Override
-        public boolean blocked() {
+        public boolean isBlocked() {
             return blocked;
         }
 
@@ -311,7 +311,7 @@ class UsersTest {
         }
 
         @Override
-        public void listen(Runnable listener) {
+        public void addListener(Runnable listener) {
             changed = listener;
         }
     }

@@ -114,7 +114,7 @@ final class Answers implements DeliveryListener {
     }
 
     @Override
-    public void subscribed(QueueConsumer consumer) {
+    public void onSubscribed(QueueConsumer consumer) {
         state = State.LISTENING;
         Map<String, Consumer<String>> waiting = new HashMap<>(questions);
         questions.clear();
@@ -122,12 +122,12 @@ final class Answers implements DeliveryListener {
     }
 
     @Override
-    public void refused(QueueConsumer consumer, TopologyOutcome.Reason reason, String message) {
+    public void onRejected(QueueConsumer consumer, TopologyOutcome.Reason reason, String message) {
         lost(message);
     }
 
     @Override
-    public void delivered(QueueConsumer consumer, Delivery delivery) {
+    public void onDelivery(QueueConsumer consumer, Delivery delivery) {
         String id;
         try {
             id = MessageProperties.ofStored(delivery.message().storedProperties()).correlationId();
@@ -148,13 +148,13 @@ final class Answers implements DeliveryListener {
     }
 
     @Override
-    public void deliveredAll() {}
+    public void onDeliveryBatchEnd() {}
 
     @Override
-    public void cancelled(QueueConsumer consumer, String why) {
+    public void onCancelled(QueueConsumer consumer, String why) {
         lost(why);
     }
 
     @Override
-    public void timedOut(QueueConsumer consumer, long sequence, long timeoutMs) {}
+    public void onAckTimeout(QueueConsumer consumer, long sequence, long timeoutMs) {}
 }

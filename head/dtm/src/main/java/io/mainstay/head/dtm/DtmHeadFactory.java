@@ -10,7 +10,7 @@ import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.web.ConnectRule;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
-import io.mainstay.messaging.api.HeldMessages;
+import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.transactions.api.BranchCaller;
@@ -73,7 +73,7 @@ public final class DtmHeadFactory implements HeadFactory {
         BranchCaller messages = untilStop(context, queues);
         transactions.serve(QueueAddress.SCHEME, messages);
         transactions.serve(QueueAddress.MESSAGE_SCHEME, messages);
-        context.services().register(HeldMessages.class, new HeldBranches(transactions));
+        context.services().register(HalfMessageStore.class, new HeldBranches(transactions));
     }
 
     /// Parts are closed in reverse order, so the result is closed before `caller`.

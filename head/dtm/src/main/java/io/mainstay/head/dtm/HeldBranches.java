@@ -1,7 +1,7 @@
 package io.mainstay.head.dtm;
 
 import io.mainstay.messaging.api.ComposedMessage;
-import io.mainstay.messaging.api.HeldMessages;
+import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.transactions.api.Branch;
@@ -19,18 +19,18 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Messages that AMQP's clients hold back are transactions of one branch, whose payload is the message: `properties.body`, both in Base64. The id is the gid.
-record HeldBranches(Transactions transactions) implements HeldMessages {
+record HeldBranches(Transactions transactions) implements HalfMessageStore {
 
     private static final String BRANCH = "01";
 
     @Override
-    public void hold(Held held, Consumer<Boolean> done) {
+    public void prepare(PreparedMessage held, Consumer<Boolean> done) {
         ComposedMessage message = held.message();
         String target =
                 new QueueAddress(held.vhost(), message.exchange(), message.routingKey())
                         .as(QueueAddress.MESSAGE_SCHEME);
         String question =
-                new QueueAddress(held.vhost(), "", held.question()).as(QueueAddress.SCHEME);
+                new QueueAddress(held.vhost(), "", held.checkQueue()).as(QueueAddress.SCHEME);
         transactions.prepare(
                 new Draft(
                         held.id(),
@@ -50,7 +50,7 @@ record HeldBranches(Transactions transactions) implements HeldMessages {
     }
 
     private static String payload(ComposedMessage message) {
-        ByteBuffer properties = message.values().stored();
+        ByteBuffer properties = message.decodedProperties().stored();
         byte[] head = new byte[properties.remaining()];
         properties.get(head);
         Base64.Encoder base64 = Base64.getEncoder().withoutPadding();
@@ -89,7 +89,7 @@ record HeldBranches(Transactions transactions) implements HeldMessages {
     }
 
     @Override
-    public void decide(String id, boolean send, Consumer<Boolean> done) {
+    public void resolve(String id, boolean send, Consumer<Boolean> done) {
         Consumer<TransactionOutcome> decided =
                 outcome -> done.accept(outcome instanceof TransactionOutcome.Done);
         if (!send) {

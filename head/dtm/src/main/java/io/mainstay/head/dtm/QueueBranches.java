@@ -121,7 +121,7 @@ final class QueueBranches implements BranchCaller, AutoCloseable {
         QueueSession present = session;
         if (present == null) {
             present =
-                    messaging.open(
+                    messaging.openSession(
                             task -> loop.runOnContext(_ -> task.run()),
                             "transactions of this node");
             session = present;

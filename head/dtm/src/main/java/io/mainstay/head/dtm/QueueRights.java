@@ -41,7 +41,7 @@ record QueueRights(Authenticator users, Supplier<TopologyView> topology) {
         boolean everything =
                 who.role() == Role.ADMIN && view.permission(who.name(), address.vhost()) == null;
         String exchange = address.exchange().isEmpty() ? DEFAULT_EXCHANGE : address.exchange();
-        if (!everything && !view.may(who.name(), address.vhost(), Operation.WRITE, exchange)) {
+        if (!everything && !view.isPermitted(who.name(), address.vhost(), Operation.WRITE, exchange)) {
             throw new BadTransException(
                     "the user %s may not publish to exchange '%s' in virtual host '%s'"
                             .formatted(who.shown(), exchange, address.vhost()));

@@ -4,7 +4,7 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.PortAuthPolicy;
-import io.mainstay.messaging.api.Clients.ClientConnection;
+import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceInstancesView;

@@ -1,10 +1,10 @@
 package io.mainstay.head.http;
 
 import io.mainstay.head.web.RateBook;
-import io.mainstay.messaging.api.Clients.ChannelInfo;
-import io.mainstay.messaging.api.Clients.ClientConnection;
-import io.mainstay.messaging.api.Clients.ConnectionInfo;
-import io.mainstay.messaging.api.Clients.ConsumerInfo;
+import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
+import io.mainstay.messaging.api.ClientConnections.ClientConnection;
+import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
+import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
@@ -82,7 +82,7 @@ final class ConnectionCalls {
     private static MessagingDoor.Call on(Call call) {
         return (request, served) ->
                 served.clients()
-                        .everywhere()
+                        .clusterConnections()
                         .thenAccept(
                                 request.onLoop(
                                         all -> {

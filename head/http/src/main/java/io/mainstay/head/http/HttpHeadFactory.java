@@ -91,7 +91,7 @@ public final class HttpHeadFactory implements HeadFactory {
                         node::metrics,
                         context.platform().clock(),
                         context.loopback(),
-                        services.get(PublishAlarm.class)::now,
+                        services.get(PublishAlarm.class)::activeReason,
                         services.find(Messaging.class).orElse(null),
                         services.find(Definitions.class).orElse(null),
                         node::history,

@@ -47,7 +47,7 @@ final class LimitCalls {
             vhost.limits()
                     .forEach(
                             (limit, most) ->
-                                    items.add(item("vhost", vhost.name(), limit.word(), most)));
+                                    items.add(item("vhost", vhost.name(), limit.key(), most)));
         }
         TopologyCalls.items(request, items);
     }
@@ -62,7 +62,7 @@ final class LimitCalls {
                         (user, limits) ->
                                 limits.forEach(
                                         (limit, most) ->
-                                                items.add(item("user", user, limit.word(), most))));
+                                                items.add(item("user", user, limit.key(), most))));
         TopologyCalls.items(request, items);
     }
 
@@ -84,7 +84,7 @@ final class LimitCalls {
                 request,
                 messaging,
                 most -> new TopologyChange.PutVhostLimit(vhost, limit, most),
-                "limit %s of virtual host %s".formatted(limit.word(), vhost));
+                "limit %s of virtual host %s".formatted(limit.key(), vhost));
     }
 
     private void putOfUser(AdminRequest request, Messaging messaging) throws BadRequestException {
@@ -97,7 +97,7 @@ final class LimitCalls {
                 request,
                 messaging,
                 most -> new TopologyChange.PutUserLimit(user, limit, most),
-                "limit %s of user %s".formatted(limit.word(), user));
+                "limit %s of user %s".formatted(limit.key(), user));
     }
 
     private static void put(
@@ -126,8 +126,8 @@ final class LimitCalls {
                 request,
                 messaging,
                 new TopologyChange.DeleteVhostLimit(vhost, limit),
-                "limit %s of virtual host %s".formatted(limit.word(), vhost),
-                "virtual host %s has no limit %s".formatted(vhost, limit.word()));
+                "limit %s of virtual host %s".formatted(limit.key(), vhost),
+                "virtual host %s has no limit %s".formatted(vhost, limit.key()));
     }
 
     private static void deleteOfUser(AdminRequest request, Messaging messaging)
@@ -138,15 +138,15 @@ final class LimitCalls {
                 request,
                 messaging,
                 new TopologyChange.DeleteUserLimit(user, limit),
-                "limit %s of user %s".formatted(limit.word(), user),
-                "user %s has no limit %s".formatted(user, limit.word()));
+                "limit %s of user %s".formatted(limit.key(), user),
+                "user %s has no limit %s".formatted(user, limit.key()));
     }
 
     private static VhostLimit vhostLimit(AdminRequest request) throws BadRequestException {
         VhostLimit limit = VhostLimit.of(request.name(1));
         if (limit == null) {
             throw unknown(
-                    request, Arrays.stream(VhostLimit.values()).map(VhostLimit::word).toList());
+                    request, Arrays.stream(VhostLimit.values()).map(VhostLimit::key).toList());
         }
         return limit;
     }
@@ -154,7 +154,7 @@ final class LimitCalls {
     private static UserLimit userLimit(AdminRequest request) throws BadRequestException {
         UserLimit limit = UserLimit.of(request.name(1));
         if (limit == null) {
-            throw unknown(request, Arrays.stream(UserLimit.values()).map(UserLimit::word).toList());
+            throw unknown(request, Arrays.stream(UserLimit.values()).map(UserLimit::key).toList());
         }
         return limit;
     }

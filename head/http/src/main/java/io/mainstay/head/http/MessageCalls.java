@@ -209,7 +209,7 @@ final class MessageCalls {
                         Property.REPLY_TO,
                         Property.MESSAGE_ID,
                         Property.TYPE)) {
-            String field = MessageJson.camel(property.shown());
+            String field = MessageJson.camel(property.apiName());
             String value = body.text(field);
             if (value != null) {
                 properties = properties.withText(property, shortText(field, value));
@@ -218,7 +218,7 @@ final class MessageCalls {
         FieldTable headers = TableJson.table(body.object("headers"));
         PublishId id = publishId(headers);
         if (!headers.isEmpty()) {
-            properties = properties.withHeaders(id == null ? headers : PublishId.without(headers));
+            properties = properties.withHeaders(id == null ? headers : PublishId.stripHeaders(headers));
         }
         int priority = body.number("priority", 0, 255, 0);
         if (priority > 0) {
@@ -247,7 +247,7 @@ final class MessageCalls {
             throw new BadRequestException(
                     "headers",
                     String.valueOf(impossible.getMessage()),
-                    PublishId.PUBLISHER + " (text) and " + PublishId.SEQUENCE + " (0 and up)");
+                    PublishId.PUBLISHER_HEADER + " (text) and " + PublishId.SEQUENCE_HEADER + " (0 and up)");
         }
     }
 

@@ -56,8 +56,8 @@ final class MessageJson {
         for (Property property : Property.values()) {
             if (properties.has(property)) {
                 fields.put(
-                        camel(property.shown()),
-                        switch (property.form()) {
+                        camel(property.apiName()),
+                        switch (property.encoding()) {
                             case TEXT -> properties.text(property);
                             case TABLE -> TableJson.json(properties.headers());
                             case TIME -> properties.timestamp();

@@ -102,7 +102,7 @@ final class MessageMover {
 
     private void taken(GetOutcome outcome) {
         switch (outcome) {
-            case GetOutcome.Got(Delivery delivery, long readyLeft) -> {
+            case GetOutcome.Fetched(Delivery delivery, long readyLeft) -> {
                 batch.add(delivery);
                 batchBytes += delivery.message().bodyBytes();
             }
@@ -147,7 +147,7 @@ final class MessageMover {
         Delivery delivery = batch.get((int) index);
         switch (outcome) {
             case CONFIRMED -> {
-                session.settleGot(source, delivery.sequence(), Settlement.ACK);
+                session.settleFetched(source, delivery.sequence(), Settlement.ACK);
                 moved++;
                 left--;
                 movedBytes += delivery.message().bodyBytes();
@@ -162,7 +162,7 @@ final class MessageMover {
     }
 
     private void giveBack(Delivery delivery, String why) {
-        session.settleGot(source, delivery.sequence(), Settlement.REQUEUE);
+        session.settleFetched(source, delivery.sequence(), Settlement.REQUEUE);
         stopped = why;
     }
 

@@ -52,7 +52,7 @@ final class MessageTaker {
 
     private void got(GetOutcome outcome) {
         switch (outcome) {
-            case GetOutcome.Got(Delivery delivery, long readyLeft) -> {
+            case GetOutcome.Fetched(Delivery delivery, long readyLeft) -> {
                 held.add(delivery.sequence());
                 show(delivery);
                 next();
@@ -81,7 +81,7 @@ final class MessageTaker {
 
     private void finish() {
         for (long sequence : held) {
-            session.settleGot(queue, sequence, Settlement.ACK);
+            session.settleFetched(queue, sequence, Settlement.ACK);
         }
         session.close();
         if (!shown.isEmpty() && !queue.name().startsWith(COPIES)) {

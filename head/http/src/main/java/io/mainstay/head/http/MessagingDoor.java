@@ -84,7 +84,7 @@ record MessagingDoor(@Nullable Messaging messaging) {
 
     static @Nullable QueueView queue(AdminRequest request, VhostView vhost, String name) {
         QueueView queue = anyQueue(request, vhost, name);
-        if (queue != null && queue.exclusive()) {
+        if (queue != null && queue.isExclusive()) {
             request.error(
                     409,
                     "locked",
@@ -115,7 +115,7 @@ record MessagingDoor(@Nullable Messaging messaging) {
 
     static QueueSession open(AdminRequest request, Messaging messaging) {
         Context loop = Vertx.currentContext();
-        return messaging.open(
+        return messaging.openSession(
                 task -> loop.runOnContext(ignored -> task.run()),
                 "admin API of " + request.principal().shown());
     }
@@ -152,7 +152,7 @@ record MessagingDoor(@Nullable Messaging messaging) {
                                         request.error(404, "NOT_FOUND", absent, "");
                                     }
                                 }
-                                case TopologyOutcome.Refused(var reason, String message) ->
+                                case TopologyOutcome.Rejected(var reason, String message) ->
                                         refused(request, reason, message);
                                 case TopologyOutcome.Unknown(String message) ->
                                         request.error(
@@ -177,7 +177,7 @@ record MessagingDoor(@Nullable Messaging messaging) {
     private static String shown(TopologyOutcome outcome) {
         return switch (outcome) {
             case TopologyOutcome.Done done -> done.changed() ? "done" : "nothing to do";
-            case TopologyOutcome.Refused(var reason, String message) -> "refused: " + message;
+            case TopologyOutcome.Rejected(var reason, String message) -> "refused: " + message;
             case TopologyOutcome.Unknown(String message) -> "unknown: " + message;
         };
     }

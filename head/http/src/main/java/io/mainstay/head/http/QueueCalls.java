@@ -2,7 +2,7 @@ package io.mainstay.head.http;
 
 import io.mainstay.head.web.RateBook;
 import io.mainstay.messaging.api.Messaging;
-import io.mainstay.messaging.api.QueuePlace;
+import io.mainstay.messaging.api.QueuePlacement;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueSettings;
@@ -47,11 +47,11 @@ final class QueueCalls {
     }
 
     /// A queue and its figures at the moment of the call: sorting asks for them many times.
-    private record Seen(QueueView view, QueueStats stats, boolean up, @Nullable QueuePlace place) {
+    private record Seen(QueueView view, QueueStats stats, boolean up, @Nullable QueuePlacement place) {
 
         static Seen of(QueueView queue, Messaging messaging) {
             return new Seen(
-                    queue, messaging.stats(queue), messaging.isUp(queue), messaging.place(queue));
+                    queue, messaging.stats(queue), messaging.isAvailable(queue), messaging.placement(queue));
         }
     }
 
@@ -140,7 +140,7 @@ final class QueueCalls {
         fields.put("type", queue.type().name().toLowerCase(Locale.ROOT));
         fields.put("durable", queue.durable());
         fields.put("autoDelete", queue.autoDelete());
-        fields.put("exclusive", queue.exclusive());
+        fields.put("exclusive", queue.isExclusive());
         fields.put("state", seen.up ? "running" : "down");
         if (seen.place != null) {
             fields.put("leader", seen.place.leader());
@@ -230,7 +230,7 @@ final class QueueCalls {
                     Audit.note(request.principal(), what, "done, " + messages + " messages");
                     request.answer(200, Map.of("messages", messages));
                 }
-                case CountOutcome.Refused(var reason, String message) -> {
+                case CountOutcome.Rejected(var reason, String message) -> {
                     Audit.note(request.principal(), what, "refused: " + message);
                     MessagingDoor.refused(request, reason, message);
                 }

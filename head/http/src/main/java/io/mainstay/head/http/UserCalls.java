@@ -5,7 +5,7 @@ import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.messaging.api.Messaging;
-import io.mainstay.messaging.service.GoneUser;
+import io.mainstay.messaging.service.DeletedUserCleanup;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -218,7 +218,7 @@ final class UserCalls {
                             outcome instanceof AccessOutcome.Done
                                     || outcome instanceof AccessOutcome.NotFound;
                     if (messaging != null && gone) {
-                        GoneUser.forget(messaging.topology(), name)
+                        DeletedUserCleanup.removePermissionsAndLimits(messaging.topology(), name)
                                 .thenRun(() -> answer.accept(outcome));
                     } else {
                         answer.accept(outcome);

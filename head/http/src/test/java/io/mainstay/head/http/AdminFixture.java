@@ -138,8 +138,8 @@ final class AdminFixture implements AutoCloseable {
         access = AccessService.open(platform, groups.meta(), users);
         TopologyService topology =
                 new TopologyService(groups.meta(), groups.nodeId(), topologyMachine);
-        topology.begin().get(60, TimeUnit.SECONDS);
-        if (!messaging.start(groups, topology, topologyMachine::onChange, PATIENCE)) {
+        topology.boot().get(60, TimeUnit.SECONDS);
+        if (!messaging.start(groups, topology, topologyMachine::addWatcher, PATIENCE)) {
             throw new AssertionError("messaging did not start");
         }
         head =

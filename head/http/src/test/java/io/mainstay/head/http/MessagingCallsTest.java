@@ -378,7 +378,7 @@ class MessagingCallsTest {
     @Test
     void connectionsAndChannelsAreShownAndClosed() throws Exception {
         OneConnection connection = new OneConnection();
-        api.messaging.clients().opened(connection);
+        api.messaging.clients().onOpened(connection);
         var listed = call("GET", "connections?name=CART", "").json().path("items");
         assertThat(listed.path(0).path("client").stringValue()).isEqualTo("cart <b>1</b>");
         assertThat(call("GET", "connections?vhost=other", "").json().path("items").size()).isZero();

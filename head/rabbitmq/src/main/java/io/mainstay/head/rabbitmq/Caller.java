@@ -46,7 +46,7 @@ record Caller(String name, List<String> tags) {
     void needs(TopologyView view, String vhost, Operation operation, String resource)
             throws RefusedException {
         String asked = resource.isEmpty() ? DEFAULT_EXCHANGE : resource;
-        if (!isAdministrator() && !view.may(name, vhost, operation, asked)) {
+        if (!isAdministrator() && !view.isPermitted(name, vhost, operation, asked)) {
             throw RefusedException.notAuthorised(
                     "ACCESS_REFUSED - %s access to '%s' in vhost '%s' refused for user '%s'"
                             .formatted(
@@ -65,7 +65,7 @@ record Caller(String name, List<String> tags) {
     void needsTopic(
             TopologyView view, String vhost, String exchange, Operation operation, String key)
             throws RefusedException {
-        if (!isAdministrator() && !view.mayTopic(name, vhost, exchange, operation, key)) {
+        if (!isAdministrator() && !view.isTopicPermitted(name, vhost, exchange, operation, key)) {
             throw RefusedException.notAuthorised(
                     "ACCESS_REFUSED - access to topic '%s' in exchange '%s' in vhost '%s' refused for user '%s'"
                             .formatted(key, exchange, vhost, name));

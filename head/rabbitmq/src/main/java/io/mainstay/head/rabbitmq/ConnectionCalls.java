@@ -1,9 +1,9 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.messaging.api.Clients.ChannelInfo;
-import io.mainstay.messaging.api.Clients.ClientConnection;
-import io.mainstay.messaging.api.Clients.ConnectionInfo;
-import io.mainstay.messaging.api.Clients.ConsumerInfo;
+import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
+import io.mainstay.messaging.api.ClientConnections.ClientConnection;
+import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
+import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
@@ -30,7 +30,7 @@ final class ConnectionCalls {
     private static Route.Call on(Call call) {
         return request ->
                 request.await(
-                        request.services().messaging().clients().everywhere(),
+                        request.services().messaging().clients().clusterConnections(),
                         all -> call.run(request, visible(request, all)));
     }
 

@@ -107,7 +107,7 @@ final class DefinitionsExport {
     }
 
     private static boolean isKept(QueueView queue) {
-        return !queue.exclusive();
+        return !queue.isExclusive();
     }
 
     /// Not one that every virtual host has.

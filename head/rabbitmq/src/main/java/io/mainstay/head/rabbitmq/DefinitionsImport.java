@@ -247,7 +247,7 @@ final class DefinitionsImport {
                         outcome ->
                                 switch (outcome) {
                                     case TopologyOutcome.Done done -> "";
-                                    case TopologyOutcome.Refused refused -> refused.message();
+                                    case TopologyOutcome.Rejected refused -> refused.message();
                                     case TopologyOutcome.Unknown unknown -> unknown.message();
                                 });
     }
@@ -372,7 +372,7 @@ final class DefinitionsImport {
                         boolean named =
                                 type != null
                                         || word.isEmpty()
-                                        || VhostProfile.of(in).typeOf(wish) == VhostBody.type(word);
+                                        || VhostProfile.of(in).defaultTypeFor(wish) == VhostBody.type(word);
                         return change(named ? wish : wish.with(QUEUE_TYPE, word));
                     }
                     if (there.durable() != durable

@@ -81,7 +81,7 @@ final class Features {
     private static void used(RabbitRequest request) throws RefusedException {
         for (VhostView vhost : request.view().vhosts()) {
             for (QueueView queue : vhost.queues()) {
-                if (!queue.durable() && !queue.exclusive()) {
+                if (!queue.durable() && !queue.isExclusive()) {
                     deprecated(request, List.of(TRANSIENT));
                     return;
                 }

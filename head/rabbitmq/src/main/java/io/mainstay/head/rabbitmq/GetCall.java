@@ -75,7 +75,7 @@ final class GetCall {
 
     private void got(GetOutcome outcome) throws RefusedException {
         switch (outcome) {
-            case GetOutcome.Got(Delivery delivery, long readyLeft) -> {
+            case GetOutcome.Fetched(Delivery delivery, long readyLeft) -> {
                 held.add(delivery.sequence());
                 show(delivery, readyLeft);
                 next();
@@ -132,7 +132,7 @@ final class GetCall {
 
     private void finish() {
         for (long sequence : held) {
-            session.settleGot(queue, sequence, wish.mode().settlement);
+            session.settleFetched(queue, sequence, wish.mode().settlement);
         }
         session.close();
         request.answer(200, shown);

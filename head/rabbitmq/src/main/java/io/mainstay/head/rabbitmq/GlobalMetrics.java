@@ -2,8 +2,8 @@ package io.mainstay.head.rabbitmq;
 
 import io.mainstay.messaging.api.MessageCounts;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.Traffic;
-import io.mainstay.messaging.api.Traffic.Count;
+import io.mainstay.messaging.api.TrafficCounters;
+import io.mainstay.messaging.api.TrafficCounters.Counter;
 import io.mainstay.messaging.service.MessagingTotals;
 
 import java.util.List;
@@ -16,30 +16,30 @@ final class GlobalMetrics {
     private static final String PROTOCOL = MetricsText.labels("protocol", "amqp091");
 
     /// @param name between the prefix and `_total`
-    private record Received(String name, Count count, String help) {}
+    private record Received(String name, Counter count, String help) {}
 
     private record Given(String name, ToLongFunction<MessageCounts> count, String help) {}
 
     private static final List<Received> RECEIVED =
             List.of(
-                    new Received("received", Count.RECEIVED, "Messages received from publishers"),
+                    new Received("received", Counter.RECEIVED, "Messages received from publishers"),
                     new Received(
                             "received_confirm",
-                            Count.RECEIVED_CONFIRM,
+                            Counter.RECEIVED_CONFIRM,
                             "Messages received from publishers who wait for confirms"),
                     new Received(
                             "routed",
-                            Count.ROUTED,
+                            Counter.ROUTED,
                             "Messages routed to queues or streams, once for each"),
                     new Received(
                             "unroutable_dropped",
-                            Count.DROPPED,
+                            Counter.DROPPED,
                             "Messages that reached no queue and were dropped"),
                     new Received(
                             "unroutable_returned",
-                            Count.RETURNED,
+                            Counter.RETURNED,
                             "Messages that reached no queue and were returned"),
-                    new Received("confirmed", Count.CONFIRMED, "Messages confirmed to publishers"));
+                    new Received("confirmed", Counter.CONFIRMED, "Messages confirmed to publishers"));
 
     private static final List<Given> GIVEN =
             List.of(
@@ -49,7 +49,7 @@ final class GlobalMetrics {
                             "Messages delivered to consumers"),
                     new Given(
                             "delivered_consume_manual_ack",
-                            MessageCounts::deliveredToAck,
+                            MessageCounts::deliveredWithManualAck,
                             "Messages delivered to consumers who acknowledge"),
                     new Given(
                             "delivered_consume_auto_ack",
@@ -76,17 +76,17 @@ final class GlobalMetrics {
                             MessageCounts::ackedByClients,
                             "Messages acknowledged by clients"));
 
-    private record Churn(String name, Count count) {}
+    private record Churn(String name, Counter count) {}
 
     private static final List<Churn> CHURN =
             List.of(
-                    new Churn("connections_opened", Count.CONNECTIONS_OPENED),
-                    new Churn("connections_closed", Count.CONNECTIONS_CLOSED),
-                    new Churn("channels_opened", Count.CHANNELS_OPENED),
-                    new Churn("channels_closed", Count.CHANNELS_CLOSED),
-                    new Churn("queues_declared", Count.QUEUES_DECLARED),
-                    new Churn("queues_created", Count.QUEUES_CREATED),
-                    new Churn("queues_deleted", Count.QUEUES_DELETED));
+                    new Churn("connections_opened", Counter.CONNECTIONS_OPENED),
+                    new Churn("connections_closed", Counter.CONNECTIONS_CLOSED),
+                    new Churn("channels_opened", Counter.CHANNELS_OPENED),
+                    new Churn("channels_closed", Counter.CHANNELS_CLOSED),
+                    new Churn("queues_declared", Counter.QUEUES_DECLARED),
+                    new Churn("queues_created", Counter.QUEUES_CREATED),
+                    new Churn("queues_deleted", Counter.QUEUES_DELETED));
 
     private GlobalMetrics() {}
 
@@ -94,13 +94,13 @@ final class GlobalMetrics {
     /// @param consumers that are there
     static void write(
             MetricsText to,
-            Traffic traffic,
-            MessagingTotals.Now now,
+            TrafficCounters traffic,
+            MessagingTotals.Totals now,
             long publishers,
             long consumers) {
         for (Received one : RECEIVED) {
             to.family("counter", PREFIX + one.name + "_total", one.help)
-                    .value(PROTOCOL, traffic.of(one.count));
+                    .value(PROTOCOL, traffic.get(one.count));
         }
         for (Given one : GIVEN) {
             to.family("counter", PREFIX + one.name + "_total", one.help);
@@ -120,7 +120,7 @@ final class GlobalMetrics {
             to.counter(
                     "rabbitmq_" + one.name + "_total",
                     "How many " + one.name.replace('_', ' ') + " there were",
-                    traffic.of(one.count));
+                    traffic.get(one.count));
         }
     }
 
@@ -132,15 +132,15 @@ final class GlobalMetrics {
                 "rabbit_%s_queue".formatted(Shapes.lower(type)));
     }
 
-    private static void sizes(MetricsText to, Traffic traffic) {
+    private static void sizes(MetricsText to, TrafficCounters traffic) {
         to.family(
                 "histogram",
                 "rabbitmq_message_size_bytes",
                 "Size of messages received from publishers");
         long sum = 0;
-        for (int i = 0; i < Traffic.sizeClasses(); i++) {
-            sum += traffic.sized(i);
-            double bound = Traffic.bound(i);
+        for (int i = 0; i < TrafficCounters.sizeBucketCount(); i++) {
+            sum += traffic.messagesInBucket(i);
+            double bound = TrafficCounters.upperBound(i);
             String most = Double.isInfinite(bound) ? "+Inf" : Long.toString((long) bound);
             to.value("_bucket", PROTOCOL + ",le=\"" + most + "\"", sum);
         }

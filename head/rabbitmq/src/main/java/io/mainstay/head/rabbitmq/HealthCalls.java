@@ -323,7 +323,7 @@ final class HealthCalls {
                 request.<GetOutcome>here(
                         got -> {
                             session.close();
-                            if (!(got instanceof GetOutcome.Got)) {
+                            if (!(got instanceof GetOutcome.Fetched)) {
                                 throw RefusedException.unavailable("no message came back");
                             }
                             request.answer(200, ok());

@@ -44,13 +44,13 @@ final class LimitCalls {
     /// As RabbitMQ shows them: word and number.
     static Map<String, Long> shape(VhostView vhost) {
         Map<String, Long> fields = new LinkedHashMap<>();
-        vhost.limits().forEach((limit, most) -> fields.put(limit.word(), most));
+        vhost.limits().forEach((limit, most) -> fields.put(limit.key(), most));
         return fields;
     }
 
     static Map<String, Long> shape(Map<UserLimit, Long> limits) {
         Map<String, Long> fields = new LinkedHashMap<>();
-        limits.forEach((limit, most) -> fields.put(limit.word(), most));
+        limits.forEach((limit, most) -> fields.put(limit.key(), most));
         return fields;
     }
 
@@ -98,7 +98,7 @@ final class LimitCalls {
                 body ->
                         change(
                                 request,
-                                "limit %s of virtual host %s".formatted(limit.word(), vhost),
+                                "limit %s of virtual host %s".formatted(limit.key(), vhost),
                                 new TopologyChange.PutVhostLimit(vhost, limit, value(body))));
     }
 
@@ -112,7 +112,7 @@ final class LimitCalls {
         }
         change(
                 request,
-                "removal of limit %s of virtual host %s".formatted(limit.word(), vhost),
+                "removal of limit %s of virtual host %s".formatted(limit.key(), vhost),
                 new TopologyChange.DeleteVhostLimit(vhost, limit));
     }
 
@@ -127,7 +127,7 @@ final class LimitCalls {
                 body ->
                         change(
                                 request,
-                                "limit %s of user %s".formatted(limit.word(), user),
+                                "limit %s of user %s".formatted(limit.key(), user),
                                 new TopologyChange.PutUserLimit(user, limit, value(body))));
     }
 
@@ -140,7 +140,7 @@ final class LimitCalls {
         }
         change(
                 request,
-                "removal of limit %s of user %s".formatted(limit.word(), user),
+                "removal of limit %s of user %s".formatted(limit.key(), user),
                 new TopologyChange.DeleteUserLimit(user, limit));
     }
 

@@ -2,8 +2,8 @@ package io.mainstay.head.rabbitmq;
 
 import io.mainstay.head.base.ProcessFacts;
 import io.mainstay.head.rabbitmq.NodeFacts.Listener;
-import io.mainstay.messaging.api.Clients.ClientConnection;
-import io.mainstay.messaging.api.Traffic.Count;
+import io.mainstay.messaging.api.ClientConnections.ClientConnection;
+import io.mainstay.messaging.api.TrafficCounters.Counter;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.service.MessagingTotals;
 
@@ -61,7 +61,7 @@ final class NodeCalls {
 
     private static void overview(RabbitRequest request) {
         request.await(
-                request.services().messaging().clients().everywhere(),
+                request.services().messaging().clients().clusterConnections(),
                 clients -> overview(request, clients));
     }
 
@@ -101,39 +101,39 @@ final class NodeCalls {
 
     private static void totals(Map<String, @Nullable Object> fields, Services services) {
         MessagingTotals totals = services.totals();
-        MessagingTotals.Now now = totals.now();
+        MessagingTotals.Totals now = totals.compute();
         fields.put("message_stats", stats(services, totals, now));
         Map<String, @Nullable Object> queues = new LinkedHashMap<>();
         put(queues, "messages", totals, now, it -> it.ready() + it.unacked());
-        put(queues, "messages_ready", totals, now, MessagingTotals.Now::ready);
-        put(queues, "messages_unacknowledged", totals, now, MessagingTotals.Now::unacked);
+        put(queues, "messages_ready", totals, now, MessagingTotals.Totals::ready);
+        put(queues, "messages_unacknowledged", totals, now, MessagingTotals.Totals::unacked);
         fields.put("queue_totals", queues);
         Map<String, @Nullable Object> churn = new LinkedHashMap<>();
-        traffic(churn, "channel_closed", Count.CHANNELS_CLOSED, services);
-        traffic(churn, "channel_created", Count.CHANNELS_OPENED, services);
-        traffic(churn, "connection_closed", Count.CONNECTIONS_CLOSED, services);
-        traffic(churn, "connection_created", Count.CONNECTIONS_OPENED, services);
-        traffic(churn, "queue_created", Count.QUEUES_CREATED, services);
-        traffic(churn, "queue_declared", Count.QUEUES_DECLARED, services);
-        traffic(churn, "queue_deleted", Count.QUEUES_DELETED, services);
+        traffic(churn, "channel_closed", Counter.CHANNELS_CLOSED, services);
+        traffic(churn, "channel_created", Counter.CHANNELS_OPENED, services);
+        traffic(churn, "connection_closed", Counter.CONNECTIONS_CLOSED, services);
+        traffic(churn, "connection_created", Counter.CONNECTIONS_OPENED, services);
+        traffic(churn, "queue_created", Counter.QUEUES_CREATED, services);
+        traffic(churn, "queue_declared", Counter.QUEUES_DECLARED, services);
+        traffic(churn, "queue_deleted", Counter.QUEUES_DELETED, services);
         fields.put("churn_rates", churn);
     }
 
     private static Map<String, @Nullable Object> stats(
-            Services services, MessagingTotals totals, MessagingTotals.Now now) {
+            Services services, MessagingTotals totals, MessagingTotals.Totals now) {
         Map<String, @Nullable Object> stats = new LinkedHashMap<>();
         put(stats, "ack", totals, now, it -> it.counts().ackedByClients());
-        traffic(stats, "confirm", Count.CONFIRMED, services);
-        put(stats, "deliver", totals, now, it -> it.counts().deliveredToAck());
+        traffic(stats, "confirm", Counter.CONFIRMED, services);
+        put(stats, "deliver", totals, now, it -> it.counts().deliveredWithManualAck());
         put(stats, "deliver_get", totals, now, it -> it.counts().delivered());
         put(stats, "deliver_no_ack", totals, now, it -> it.counts().deliveredNoAck());
-        traffic(stats, "drop_unroutable", Count.DROPPED, services);
+        traffic(stats, "drop_unroutable", Counter.DROPPED, services);
         put(stats, "get", totals, now, it -> it.counts().got());
         put(stats, "get_empty", totals, now, it -> it.counts().getEmpty());
         put(stats, "get_no_ack", totals, now, it -> it.counts().gotNoAck());
-        traffic(stats, "publish", Count.RECEIVED, services);
+        traffic(stats, "publish", Counter.RECEIVED, services);
         put(stats, "redeliver", totals, now, it -> it.counts().redelivered());
-        traffic(stats, "return_unroutable", Count.RETURNED, services);
+        traffic(stats, "return_unroutable", Counter.RETURNED, services);
         return stats;
     }
 
@@ -141,15 +141,15 @@ final class NodeCalls {
             Map<String, @Nullable Object> fields,
             String name,
             MessagingTotals totals,
-            MessagingTotals.Now now,
-            ToLongFunction<MessagingTotals.Now> figure) {
+            MessagingTotals.Totals now,
+            ToLongFunction<MessagingTotals.Totals> figure) {
         Shapes.counted(fields, name, figure.applyAsLong(now), totals.rate(now, figure));
     }
 
     private static void traffic(
-            Map<String, @Nullable Object> fields, String name, Count count, Services services) {
+            Map<String, @Nullable Object> fields, String name, Counter count, Services services) {
         MessagingTotals totals = services.totals();
-        long value = services.messaging().traffic().of(count);
+        long value = services.messaging().traffic().get(count);
         Shapes.counted(fields, name, value, totals.rate(count, value));
     }
 

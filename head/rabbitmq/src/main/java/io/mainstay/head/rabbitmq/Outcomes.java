@@ -11,7 +11,7 @@ final class Outcomes {
     static TopologyOutcome.Done done(TopologyOutcome outcome) throws RefusedException {
         return switch (outcome) {
             case TopologyOutcome.Done done -> done;
-            case TopologyOutcome.Refused(TopologyOutcome.Reason reason, String message) ->
+            case TopologyOutcome.Rejected(TopologyOutcome.Reason reason, String message) ->
                     throw refused(reason, message);
             case TopologyOutcome.Unknown(String message) ->
                     throw RefusedException.unavailable(message);

@@ -24,14 +24,14 @@ final class PropertiesJson {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         for (Property property : Property.values()) {
             if (properties.has(property)) {
-                fields.put(property.shown(), value(properties, property));
+                fields.put(property.apiName(), value(properties, property));
             }
         }
         return fields;
     }
 
     private static @Nullable Object value(MessageProperties properties, Property property) {
-        return switch (property.form()) {
+        return switch (property.encoding()) {
             case TEXT -> properties.text(property);
             case TABLE -> FieldTables.json(properties.headers());
             case TIME -> properties.timestamp();
@@ -62,7 +62,7 @@ final class PropertiesJson {
 
     private static Property property(String name) throws RefusedException {
         for (Property property : Property.values()) {
-            if (property.shown().equals(name)) {
+            if (property.apiName().equals(name)) {
                 return property;
             }
         }
@@ -71,8 +71,8 @@ final class PropertiesJson {
 
     private static MessageProperties with(
             MessageProperties properties, Property property, Body body) throws RefusedException {
-        String name = property.shown();
-        return switch (property.form()) {
+        String name = property.apiName();
+        return switch (property.encoding()) {
             case TEXT -> properties.withText(property, shortText(name, body.needed(name)));
             case TABLE -> {
                 FieldTable headers = body.table(name);

@@ -70,7 +70,7 @@ final class PublishCall {
         request.services()
                 .messaging()
                 .traffic()
-                .published(exchange.vhost(), exchange.name(), message.bodyBytes(), targets.size());
+                .recordPublish(exchange.vhost(), exchange.name(), message.bodyBytes(), targets.size());
         if (targets.isEmpty()) {
             request.answer(200, Map.of("routed", false));
         } else {
@@ -135,7 +135,7 @@ final class PublishCall {
                 PropertiesJson.shortText("routing_key", body.needed("routing_key")),
                 id == null
                         ? properties
-                        : properties.withHeaders(PublishId.without(properties.headers())),
+                        : properties.withHeaders(PublishId.stripHeaders(properties.headers())),
                 payload,
                 ttl(properties),
                 id);

@@ -65,7 +65,7 @@ final class QueueCalls {
     private static void show(RabbitRequest request) throws RefusedException {
         QueueView queue = queue(request);
         request.await(
-                request.services().messaging().clients().everywhere(),
+                request.services().messaging().clients().clusterConnections(),
                 clients -> {
                     Map<String, @Nullable Object> fields =
                             QueueShape.of(queue, request.vhost(), request.services());
@@ -123,12 +123,12 @@ final class QueueCalls {
     static QueueSession open(RabbitRequest request) {
         return request.services()
                 .messaging()
-                .open(request.loop(), "management of " + request.caller().name());
+                .openSession(request.loop(), "management of " + request.caller().name());
     }
 
     /// A queue of one connection is nobody else's business.
     static QueueView notExclusive(QueueView queue) throws RefusedException {
-        if (queue.exclusive()) {
+        if (queue.isExclusive()) {
             throw RefusedException.bad(
                     "405 RESOURCE_LOCKED - cannot obtain exclusive access to locked queue '%s' in vhost '%s'"
                             .formatted(queue.name(), queue.vhost()));
@@ -142,7 +142,7 @@ final class QueueCalls {
                     session.close();
                     switch (outcome) {
                         case CountOutcome.Done done -> request.empty(204);
-                        case CountOutcome.Refused(var reason, String message) ->
+                        case CountOutcome.Rejected(var reason, String message) ->
                                 throw Outcomes.refused(reason, message);
                     }
                 });

@@ -144,7 +144,7 @@ final class QueueMetrics {
             for (QueueView queue : vhost.queues()) {
                 if (seen.size() == MAX_QUEUES) {
                     leftOut++;
-                } else if (messaging.isUp(queue)) {
+                } else if (messaging.isAvailable(queue)) {
                     String labels =
                             MetricsText.labels("vhost", vhost.name(), "queue", queue.name());
                     seen.add(new Seen(labels, messaging.stats(queue)));

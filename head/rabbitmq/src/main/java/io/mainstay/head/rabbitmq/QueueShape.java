@@ -1,9 +1,9 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.messaging.api.Clients.ClientConnection;
+import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.PolicyView;
 import io.mainstay.messaging.api.QueueDetails;
-import io.mainstay.messaging.api.QueuePlace;
+import io.mainstay.messaging.api.QueuePlacement;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
@@ -22,17 +22,17 @@ final class QueueShape {
     private QueueShape() {}
 
     static Map<String, @Nullable Object> of(QueueView queue, VhostView vhost, Services services) {
-        QueuePlace place = services.messaging().place(queue);
+        QueuePlacement place = services.messaging().placement(queue);
         String here = services.config().node();
         String node = place == null ? here : place.leader() == null ? "" : rabbit(place.leader());
-        boolean up = services.messaging().isUp(queue);
+        boolean up = services.messaging().isAvailable(queue);
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("arguments", FieldTables.json(queue.arguments()));
         fields.put("auto_delete", queue.autoDelete());
         fields.put("durable", queue.durable());
         fields.put("effective_policy_definition", effective(queue, vhost));
-        fields.put("exclusive", queue.exclusive());
-        if (queue.exclusive()) {
+        fields.put("exclusive", queue.isExclusive());
+        if (queue.isExclusive()) {
             fields.put("owner_pid_details", Map.of("name", owner(queue, services)));
         }
         if (up) {
@@ -146,7 +146,7 @@ final class QueueShape {
     private static Map<String, @Nullable Object> stats(Counted counted) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         counted.put(fields, "ack", QueueStats::ackedByClients);
-        counted.put(fields, "deliver", QueueStats::deliveredToAck);
+        counted.put(fields, "deliver", QueueStats::deliveredWithManualAck);
         counted.put(fields, "deliver_get", QueueStats::delivered);
         counted.put(fields, "deliver_no_ack", now -> now.details().deliveredNoAck());
         counted.put(fields, "get", now -> now.details().got());

@@ -86,7 +86,7 @@ public final class RabbitHeadFactory implements HeadFactory {
                 context.node().version(),
                 context.settings().intValue("amqp.message-max-bytes"),
                 context.settings().intValue("amqp.consumer-timeout-ms"),
-                context.services().get(PublishAlarm.class)::now,
+                context.services().get(PublishAlarm.class)::activeReason,
                 () -> facts(context, startedMs));
     }
 

@@ -1,9 +1,9 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.head.base.ProcessFacts;
-import io.mainstay.messaging.api.Clients;
-import io.mainstay.messaging.api.Clients.ChannelInfo;
-import io.mainstay.messaging.api.Clients.ClientConnection;
+import io.mainstay.messaging.api.ClientConnections;
+import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
+import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.platform.Clock;
@@ -50,13 +50,13 @@ public final class RabbitMetrics {
         MetricsText text = new MetricsText();
         switch (path) {
             case PATH -> {
-                MessagingTotals.Now now = totals.now();
+                MessagingTotals.Totals now = totals.compute();
                 queues(text, now);
                 node(text, now);
             }
             case PER_OBJECT -> {
                 ofQueues.perObject(text);
-                node(text, totals.now());
+                node(text, totals.compute());
             }
             case DETAILED ->
                     ofQueues.detailed(
@@ -100,7 +100,7 @@ public final class RabbitMetrics {
                         1);
     }
 
-    private void node(MetricsText to, MessagingTotals.Now now) {
+    private void node(MetricsText to, MessagingTotals.Totals now) {
         Connected connected = Connected.of(messaging.clients());
         clients(to, connected);
         GlobalMetrics.write(
@@ -126,7 +126,7 @@ public final class RabbitMetrics {
             long unacked,
             long unconfirmed) {
 
-        static Connected of(Clients clients) {
+        static Connected of(ClientConnections clients) {
             long connections = 0;
             long channels = 0;
             long publishers = 0;
@@ -182,7 +182,7 @@ public final class RabbitMetrics {
     }
 
     /// What has the same names as the figures of each queue.
-    private static void queues(MetricsText to, MessagingTotals.Now now) {
+    private static void queues(MetricsText to, MessagingTotals.Totals now) {
         to.gauge("rabbitmq_queue_consumers", "Consumers on queues", now.consumers());
         to.gauge(
                 "rabbitmq_queue_messages_ready",

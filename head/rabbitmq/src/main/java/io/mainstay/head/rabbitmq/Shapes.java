@@ -1,16 +1,16 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.messaging.api.BindingView;
-import io.mainstay.messaging.api.Clients.ChannelInfo;
-import io.mainstay.messaging.api.Clients.ConnectionInfo;
-import io.mainstay.messaging.api.Clients.ConsumerInfo;
+import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
+import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
+import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PolicyView;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView.PermissionView;
 import io.mainstay.messaging.api.TopologyView.TopicPermissionView;
-import io.mainstay.messaging.api.Traffic;
+import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
 
@@ -41,7 +41,7 @@ final class Shapes {
         fields.put("auto_delete", exchange.autoDelete());
         fields.put("durable", exchange.durable());
         fields.put("internal", exchange.internal());
-        Traffic.Exchange traffic = messaging.traffic().exchange(exchange.vhost(), exchange.name());
+        TrafficCounters.ExchangeCounters traffic = messaging.traffic().exchange(exchange.vhost(), exchange.name());
         if (traffic.in() + traffic.out() > 0) {
             Map<String, @Nullable Object> stats = new LinkedHashMap<>();
             String key = "exchange " + exchange.vhost() + "/" + exchange.name();

@@ -10,7 +10,7 @@ import io.mainstay.access.api.UserTags;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.PermissionView;
-import io.mainstay.messaging.service.GoneUser;
+import io.mainstay.messaging.service.DeletedUserCleanup;
 
 import org.jspecify.annotations.Nullable;
 
@@ -236,7 +236,7 @@ final class UserCalls {
                     Audit.note(request.caller(), "removal of user " + name, outcome);
                     return outcome instanceof AccessOutcome.Done
                                     || outcome instanceof AccessOutcome.NotFound
-                            ? GoneUser.forget(services.messaging().topology(), name)
+                            ? DeletedUserCleanup.removePermissionsAndLimits(services.messaging().topology(), name)
                                     .thenApply(ignored -> outcome)
                             : CompletableFuture.completedFuture(outcome);
                 });

@@ -27,8 +27,8 @@ class ConnectionCallsTest {
         node.put(
                 "/api/permissions/%2F/man",
                 "{\"configure\":\".*\",\"write\":\".*\",\"read\":\".*\"}");
-        node.messaging.clients().opened(own);
-        node.messaging.clients().opened(others);
+        node.messaging.clients().onOpened(own);
+        node.messaging.clients().onOpened(others);
     }
 
     @AfterEach

@@ -1,9 +1,9 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.messaging.api.Clients.ChannelInfo;
-import io.mainstay.messaging.api.Clients.ClientConnection;
-import io.mainstay.messaging.api.Clients.ConnectionInfo;
-import io.mainstay.messaging.api.Clients.ConsumerInfo;
+import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
+import io.mainstay.messaging.api.ClientConnections.ClientConnection;
+import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
+import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;

@@ -171,7 +171,7 @@ class HopTest {
     @Test
     void connectionsChannelsAndConsumers() throws Exception {
         FakeConnection connection = new FakeConnection("guest", 40_000);
-        node.messaging.clients().opened(connection);
+        node.messaging.clients().onOpened(connection);
         assertThat(client.getConnections())
                 .singleElement()
                 .matches(c -> c.getClientProperties().getProduct().equals("test"));

@@ -27,7 +27,7 @@ class MonitoringShapesTest {
         publish();
         publish();
         queueAfter(2);
-        node.messaging.clients().opened(new FakeConnection("guest", 40_001));
+        node.messaging.clients().onOpened(new FakeConnection("guest", 40_001));
     }
 
     private void publish() throws Exception {

@@ -115,8 +115,8 @@ final class RabbitFixture implements AutoCloseable {
         access = AccessService.open(platform, groups.meta(), users);
         TopologyService topology =
                 new TopologyService(groups.meta(), groups.nodeId(), topologyMachine);
-        topology.begin().get(60, TimeUnit.SECONDS);
-        if (!messaging.start(groups, topology, topologyMachine::onChange, PATIENCE)) {
+        topology.boot().get(60, TimeUnit.SECONDS);
+        if (!messaging.start(groups, topology, topologyMachine::addWatcher, PATIENCE)) {
             throw new AssertionError("messaging did not start");
         }
         RabbitHeadConfig config =
@@ -162,7 +162,7 @@ final class RabbitFixture implements AutoCloseable {
         for (RaftGroup group : holders) {
             group.execute(
                     () -> {
-                        messaging.dispatcher(group.id()).lost();
+                        messaging.dispatcher(group.id()).onLeadershipLost();
                         down.countDown();
                     },
                     () -> {});

@@ -18,18 +18,18 @@ public final class SessionFormats {
 
     public static final List<Format<?>> ALL =
             List.of(
-                    Format.of("peer/queue-request", Ask.class, AskCodec::encode, AskCodec::decode)
+                    Format.of("peer/queue-request", SessionRequest.class, SessionRequestCodec::encode, SessionRequestCodec::decode)
                             .withExamples(
                                     List.of(commit(null), commit(new PublishId("publisher", 9))))
                             .exempting("ConsumerSpec.window"),
                     Format.of(
                                     "peer/queue-response",
-                                    Tell.class,
+                                    SessionResponse.class,
                                     SessionFormats::encode,
-                                    bytes -> TellCodec.decode(new SessionReader(bytes)))
+                                    bytes -> SessionResponseCodec.decode(new SessionFieldReader(bytes)))
                             .withExamples(
                                     List.of(
-                                            new Tell.Proposed(
+                                            new SessionResponse.Proposed(
                                                     1,
                                                     new ProposalOutcome.Applied(
                                                             2,
@@ -39,9 +39,9 @@ public final class SessionFormats {
                                                                                     .values()))))),
                     Format.of(
                             "peer/queue-frame",
-                            Parcels.Parcel.class,
+                            FrameSplitter.SessionPayload.class,
                             SessionFormats::encode,
-                            bytes -> new Parcels().received(bytes)),
+                            bytes -> new FrameSplitter().reassemble(bytes)),
                     Format.of(
                             "peer/queue-call",
                             Call.class,
@@ -58,7 +58,7 @@ public final class SessionFormats {
     /// Sends the frame until the link has counted up to the call's number.
     private static ByteBuffer encode(Call call) {
         RecordingCalls calls = new RecordingCalls(ByteBuffer.allocate(0));
-        CallLink link = new CallLink(1, calls, CallKind.QUEUES, call::conversation, () -> 0);
+        RpcSessionLink link = new RpcSessionLink(1, calls, CallKind.QUEUES, call::conversation, () -> 0);
         link.serve(null, null);
         // The other node's heartbeat opens the conversation that responses are sent in.
         calls.receive(
@@ -70,9 +70,9 @@ public final class SessionFormats {
                         .flip());
         for (int i = 0; i <= call.number(); i++) {
             if (call.isRequest()) {
-                link.ask(OTHER_NODE, call.frame().duplicate());
+                link.sendRequest(OTHER_NODE, call.frame().duplicate());
             } else {
-                link.tell(OTHER_NODE, call.frame().duplicate());
+                link.sendResponse(OTHER_NODE, call.frame().duplicate());
             }
         }
         return calls.lastRequest();
@@ -86,29 +86,29 @@ public final class SessionFormats {
         return new Call(isRequest, conversation, number, in.slice(in.position(), frameBytes));
     }
 
-    private static Ask commit(PublishId id) {
+    private static SessionRequest commit(PublishId id) {
         ByteBuffer properties = ByteBuffer.allocate(2);
         ByteBuffer body = ByteBuffer.wrap(new byte[] {1, 2, 3});
-        FarMessage message = new FarMessage("x", "k", properties, body, 4, 5, id != null, 6, id);
-        return new Ask.Commit(
+        RemoteMessage message = new RemoteMessage("x", "k", properties, body, 4, 5, id != null, 6, id);
+        return new SessionRequest.Commit(
                 1,
                 2,
                 3,
                 Durability.QUORUM_FSYNC,
-                List.of(new Ask.Sent(message, new long[] {7, 8})),
-                List.of(new Ask.Settled(10, 11, 12, Settlement.ACK)),
+                List.of(new SessionRequest.Published(message, new long[] {7, 8})),
+                List.of(new SessionRequest.Settled(10, 11, 12, Settlement.ACK)),
                 13);
     }
 
-    private static ByteBuffer encode(Tell response) {
-        SessionWriter out = new SessionWriter(64);
-        TellCodec.encode(out, response);
+    private static ByteBuffer encode(SessionResponse response) {
+        SessionFieldWriter out = new SessionFieldWriter(64);
+        SessionResponseCodec.encode(out, response);
         return out.finish();
     }
 
-    private static ByteBuffer encode(Parcels.Parcel parcel) {
+    private static ByteBuffer encode(FrameSplitter.SessionPayload parcel) {
         List<ByteBuffer> frames = new ArrayList<>();
-        Parcels.send(parcel.session(), parcel.bytes().duplicate(), frames::add);
+        FrameSplitter.send(parcel.session(), parcel.bytes().duplicate(), frames::add);
         return frames.getFirst();
     }
 }

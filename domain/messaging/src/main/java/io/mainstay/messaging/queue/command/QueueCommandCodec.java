@@ -54,7 +54,7 @@ public final class QueueCommandCodec {
     public static final int MAX_TARGETS = 32_767;
 
     /// Numbers in one settle or return command: it fits a proposal many times.
-    public static final int MAX_NUMBERS = 8_192;
+    public static final int MAX_LONGS = 8_192;
 
     private static final byte OPEN = 1;
     private static final byte DELETE = 2;
@@ -73,10 +73,10 @@ public final class QueueCommandCodec {
     private static final byte NUMBERED = 36;
 
     /// Bytes of a chunk command in front of the piece.
-    public static final int CHUNK_HEAD_BYTES = 1 + 2 * Long.BYTES;
+    public static final int CHUNK_HEADER_BYTES = 1 + 2 * Long.BYTES;
 
     /// Bytes of a held command in front of the command that it holds.
-    public static final int HELD_HEAD_BYTES = 1 + 2 * Long.BYTES;
+    public static final int HELD_HEADER_BYTES = 1 + 2 * Long.BYTES;
 
     /// Bytes that a [Numbered] command takes in a proposal.
     public static final int NUMBERED_BYTES = Proposal.COMMAND_HEADER_BYTES + 1 + 2 * Long.BYTES;
@@ -92,24 +92,24 @@ public final class QueueCommandCodec {
     public static ByteBuffer encode(QueueCommand command) {
         return switch (command) {
             case Open(long queue, long rejectLength, long rejectBytes) ->
-                    numbers(OPEN, queue, rejectLength, rejectBytes);
-            case Delete(long queue) -> numbers(DELETE, queue);
-            case Settle(long queue, long[] ranges) -> numbers(SETTLE, queue, ranges);
-            case Return(long queue, long[] sequences) -> numbers(RETURN, queue, sequences);
-            case Reserve(long queue, long upTo) -> numbers(RESERVE, queue, upTo);
-            case Truncate(long queue, long upTo) -> numbers(TRUNCATE, queue, upTo);
-            case OpenDelayed(long queue) -> numbers(OPEN_DELAYED, queue);
-            case SettleDelayed(long queue, long[] keys) -> numbers(SETTLE_DELAYED, queue, keys);
+                    encodeLongs(OPEN, queue, rejectLength, rejectBytes);
+            case Delete(long queue) -> encodeLongs(DELETE, queue);
+            case Settle(long queue, long[] ranges) -> encodeLongs(SETTLE, queue, ranges);
+            case Return(long queue, long[] sequences) -> encodeLongs(RETURN, queue, sequences);
+            case Reserve(long queue, long upTo) -> encodeLongs(RESERVE, queue, upTo);
+            case Truncate(long queue, long upTo) -> encodeLongs(TRUNCATE, queue, upTo);
+            case OpenDelayed(long queue) -> encodeLongs(OPEN_DELAYED, queue);
+            case SettleDelayed(long queue, long[] keys) -> encodeLongs(SETTLE_DELAYED, queue, keys);
             case Held(long process, long transaction, QueueCommand held) ->
-                    held(process, transaction, encode(held));
+                    encodeHeld(process, transaction, encode(held));
             case CommitHeld(long process, long transaction, int commands) ->
-                    ByteBuffer.allocate(HELD_HEAD_BYTES + Integer.BYTES)
+                    ByteBuffer.allocate(HELD_HEADER_BYTES + Integer.BYTES)
                             .put(COMMIT_HELD)
                             .putLong(process)
                             .putLong(transaction)
                             .putInt(commands)
                             .flip();
-            case Numbered(long sender, long number) -> numbers(NUMBERED, sender, number);
+            case Numbered(long sender, long number) -> encodeLongs(NUMBERED, sender, number);
             case Publish _, Chunk _, PublishChunked _, Once _ ->
                     throw new IllegalArgumentException("a publish is encoded with its message");
         };
@@ -120,18 +120,18 @@ public final class QueueCommandCodec {
         return command instanceof Numbered ? NUMBERED_VERSION : VERSION;
     }
 
-    private static ByteBuffer held(long process, long transaction, ByteBuffer command) {
-        ByteBuffer bytes = ByteBuffer.allocate(HELD_HEAD_BYTES + command.remaining());
-        heldHead(bytes, process, transaction);
+    private static ByteBuffer encodeHeld(long process, long transaction, ByteBuffer command) {
+        ByteBuffer bytes = ByteBuffer.allocate(HELD_HEADER_BYTES + command.remaining());
+        writeHeldHeader(bytes, process, transaction);
         return bytes.put(command).flip();
     }
 
     /// Writes everything of a held command but the command that it holds.
-    public static void heldHead(ByteBuffer into, long process, long transaction) {
+    public static void writeHeldHeader(ByteBuffer into, long process, long transaction) {
         into.put(HELD).putLong(process).putLong(transaction);
     }
 
-    private static ByteBuffer numbers(byte kind, long queue, long... more) {
+    private static ByteBuffer encodeLongs(byte kind, long queue, long... more) {
         ByteBuffer bytes = ByteBuffer.allocate(1 + Long.BYTES + more.length * Long.BYTES);
         bytes.put(kind).putLong(queue);
         for (long number : more) {
@@ -141,9 +141,9 @@ public final class QueueCommandCodec {
     }
 
     /// Bytes that a command takes in a proposal, with what the proposal adds: a bound.
-    public static long bytes(QueueCommand command) {
+    public static long maxEncodedBytes(QueueCommand command) {
         if (command instanceof Held held) {
-            return HELD_HEAD_BYTES + bytes(held.command());
+            return HELD_HEADER_BYTES + maxEncodedBytes(held.command());
         }
         int numbers =
                 switch (command) {
@@ -169,30 +169,30 @@ public final class QueueCommandCodec {
     /// Bytes of a once command in front of the publish command.
     ///
     /// @param publisher `null` if there is none: then the publish command stands for itself
-    public static int onceHeadBytes(byte @Nullable [] publisher) {
+    public static int onceHeaderBytes(byte @Nullable [] publisher) {
         return publisher == null ? 0 : 1 + Long.BYTES + 1 + publisher.length;
     }
 
     /// Writes everything of a once command but the publish command.
-    public static void onceHead(ByteBuffer into, byte[] publisher, long sequence) {
+    public static void writeOnceHeader(ByteBuffer into, byte[] publisher, long sequence) {
         into.put(ONCE).putLong(sequence).put((byte) publisher.length).put(publisher);
     }
 
     /// Bytes of a publish command in front of the message.
-    public static int publishHeadBytes(int targets) {
+    public static int publishHeaderBytes(int targets) {
         return PUBLISH_FIXED_BYTES + targets * TARGET_BYTES;
     }
 
     /// Writes everything of a publish command but the message.
     ///
     /// @param targets queue and lane in turn
-    public static void publishHead(
+    public static void writePublishHeader(
             ByteBuffer into, long ttlMs, int bodyBytes, long[] targets, int count) {
         into.put(PUBLISH);
-        publishFields(into, ttlMs, bodyBytes, targets, count);
+        writePublishFields(into, ttlMs, bodyBytes, targets, count);
     }
 
-    private static void publishFields(
+    private static void writePublishFields(
             ByteBuffer into, long ttlMs, int bodyBytes, long[] targets, int count) {
         into.putLong(ttlMs).putInt(bodyBytes).putShort((short) count);
         for (int i = 0; i < count; i++) {
@@ -201,27 +201,27 @@ public final class QueueCommandCodec {
     }
 
     /// Writes everything of a chunk command but the piece.
-    public static void chunkHead(ByteBuffer into, long part, long upload) {
-        into.put(CHUNK).putLong(part).putLong(upload);
+    public static void writeChunkHeader(ByteBuffer into, long process, long upload) {
+        into.put(CHUNK).putLong(process).putLong(upload);
     }
 
     /// Bytes of a chunked publish command in front of the message.
-    public static int chunkedHeadBytes(int targets) {
-        return CHUNKED_FIXED_BYTES + publishHeadBytes(targets);
+    public static int chunkedHeaderBytes(int targets) {
+        return CHUNKED_FIXED_BYTES + publishHeaderBytes(targets);
     }
 
     /// Writes everything of a chunked publish command but the message.
-    public static void chunkedHead(
+    public static void writeChunkedHeader(
             ByteBuffer into,
-            long part,
+            long process,
             long upload,
             int chunks,
             long ttlMs,
             int bodyBytes,
             long[] targets,
             int count) {
-        into.put(CHUNKED).putLong(part).putLong(upload).putInt(chunks);
-        publishFields(into, ttlMs, bodyBytes, targets, count);
+        into.put(CHUNKED).putLong(process).putLong(upload).putInt(chunks);
+        writePublishFields(into, ttlMs, bodyBytes, targets, count);
     }
 
     /// @param address of the command's first byte
@@ -235,16 +235,16 @@ public final class QueueCommandCodec {
         return switch (kind) {
             case OPEN -> new Open(in.getLong(), in.getLong(), in.getLong());
             case DELETE -> new Delete(in.getLong());
-            case PUBLISH -> publish(in, addressOfBuffer);
-            case SETTLE -> new Settle(in.getLong(), rest(in));
-            case RETURN -> new Return(in.getLong(), rest(in));
+            case PUBLISH -> decodePublish(in, addressOfBuffer);
+            case SETTLE -> new Settle(in.getLong(), readRemainingLongs(in));
+            case RETURN -> new Return(in.getLong(), readRemainingLongs(in));
             case CHUNK ->
                     new Chunk(
                             in.getLong(),
                             in.getLong(),
                             addressOfBuffer + in.position(),
                             in.remaining());
-            case CHUNKED -> chunked(in, addressOfBuffer);
+            case CHUNKED -> decodeChunked(in, addressOfBuffer);
             case ONCE -> {
                 long sequence = in.getLong();
                 byte[] publisher = new byte[in.get() & 0xff];
@@ -257,7 +257,7 @@ public final class QueueCommandCodec {
             case RESERVE -> new Reserve(in.getLong(), in.getLong());
             case TRUNCATE -> new Truncate(in.getLong(), in.getLong());
             case OPEN_DELAYED -> new OpenDelayed(in.getLong());
-            case SETTLE_DELAYED -> new SettleDelayed(in.getLong(), rest(in));
+            case SETTLE_DELAYED -> new SettleDelayed(in.getLong(), readRemainingLongs(in));
             case HELD -> new Held(in.getLong(), in.getLong(), decode(in, addressOfBuffer));
             case NUMBERED -> new Numbered(in.getLong(), in.getLong());
             case COMMIT_HELD -> new CommitHeld(in.getLong(), in.getLong(), in.getInt());
@@ -265,7 +265,7 @@ public final class QueueCommandCodec {
         };
     }
 
-    private static Publish publish(ByteBuffer in, long addressOfBuffer) {
+    private static Publish decodePublish(ByteBuffer in, long addressOfBuffer) {
         long ttlMs = in.getLong();
         int bodyBytes = in.getInt();
         int count = in.getShort();
@@ -278,13 +278,13 @@ public final class QueueCommandCodec {
                 addressOfBuffer + in.position(), in.remaining(), bodyBytes, ttlMs, targets);
     }
 
-    private static PublishChunked chunked(ByteBuffer in, long addressOfBuffer) {
-        long part = in.getLong();
+    private static PublishChunked decodeChunked(ByteBuffer in, long addressOfBuffer) {
+        long process = in.getLong();
         long upload = in.getLong();
         int chunks = in.getInt();
-        Publish publish = publish(in, addressOfBuffer);
+        Publish publish = decodePublish(in, addressOfBuffer);
         return new PublishChunked(
-                part,
+                process,
                 upload,
                 chunks,
                 publish.address(),
@@ -294,7 +294,7 @@ public final class QueueCommandCodec {
                 publish.targets());
     }
 
-    private static long[] rest(ByteBuffer in) {
+    private static long[] readRemainingLongs(ByteBuffer in) {
         long[] numbers = new long[in.remaining() / Long.BYTES];
         for (int i = 0; i < numbers.length; i++) {
             numbers[i] = in.getLong();

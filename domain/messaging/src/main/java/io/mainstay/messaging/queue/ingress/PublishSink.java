@@ -11,5 +11,5 @@ public interface PublishSink {
     Executor executor();
 
     /// On the executor.
-    void answered(PublishListener listener, long sequence, int bytes, PublishOutcome outcome);
+    void onPublishCompleted(PublishListener listener, long sequence, int bytes, PublishOutcome outcome);
 }

@@ -6,13 +6,13 @@ import io.mainstay.common.NumberedEnum;
 public enum CommitResult implements NumberedEnum {
     DONE(0),
     /// A full queue did not take a message; all the rest is done.
-    REFUSED(1),
+    REJECTED(1),
     /// Nothing of it is done, or (a crash) perhaps all of it.
     FAILED(2),
     /// Likewise, since this node leads the group no more, or takes nothing at the moment: whoever leads it may be asked for it again, under the same number.
-    AWAY(3),
+    NOT_LEADER(3),
     /// Nothing of it is done, since the log does not know any more what its sender sent before.
-    FORGOTTEN(4);
+    UNKNOWN_SENDER(4);
 
     private final int number;
 

@@ -6,7 +6,7 @@ import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Refused;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,126 +16,126 @@ import java.util.function.Consumer;
 /// The event loop's end of a subscription; the apply thread's is [Consuming].
 final class ConsumerHandle implements QueueConsumer {
 
-    private final Dispatcher dispatcher;
+    private final QueueDispatcher dispatcher;
     private final QueueView queue;
-    private final Consuming consuming;
+    private final QueueConsumerState state;
     private final DeliveryListener listener;
-    private final AtomicBoolean poked = new AtomicBoolean();
+    private final AtomicBoolean wakeupPending = new AtomicBoolean();
 
     /// It was cancelled while nobody led the group, or perhaps before it began.
-    private volatile boolean ended;
+    private volatile boolean cancelled;
 
     /// Deliveries that the listener was told of.
-    private long heard;
+    private long receivedCount;
 
     /// `null`: it is new.
-    private final @Nullable Before before;
+    private final @Nullable ResumeState resumeState;
 
     /// Whether it reads a stream from this node's copy, whoever leads.
-    private final boolean copy;
+    private final boolean readsReplica;
 
     /// See [LocalSession#place]. Event loop only.
-    private long place;
+    private long resumePoint;
 
     ConsumerHandle(
-            Dispatcher dispatcher,
+            QueueDispatcher dispatcher,
             QueueView queue,
             ConsumerSpec spec,
             DeliveryListener listener,
-            Outlet outlet,
-            @Nullable Before before) {
-        this(dispatcher, queue, spec, listener, outlet, before, false);
+            SessionOutbox outbox,
+            @Nullable ResumeState resumeState) {
+        this(dispatcher, queue, spec, listener, outbox, resumeState, false);
     }
 
     private ConsumerHandle(
-            Dispatcher dispatcher,
+            QueueDispatcher dispatcher,
             QueueView queue,
             ConsumerSpec spec,
             DeliveryListener listener,
-            Outlet outlet,
-            @Nullable Before before,
-            boolean copy) {
+            SessionOutbox outbox,
+            @Nullable ResumeState resumeState,
+            boolean readsReplica) {
         this.dispatcher = dispatcher;
         this.queue = queue;
         this.listener = listener;
-        this.consuming = new Consuming(this, spec, listener, outlet);
-        this.before = before;
-        this.copy = copy;
+        this.state = new QueueConsumerState(this, spec, listener, outbox);
+        this.resumeState = resumeState;
+        this.readsReplica = readsReplica;
     }
 
     /// A reader of a stream, of which this node has a copy.
-    static ConsumerHandle ofCopy(
-            Dispatcher dispatcher,
+    static ConsumerHandle forStreamReplica(
+            QueueDispatcher dispatcher,
             QueueView stream,
             ConsumerSpec spec,
             DeliveryListener listener,
-            Outlet outlet) {
-        return new ConsumerHandle(dispatcher, stream, spec, listener, outlet, null, true);
+            SessionOutbox outbox) {
+        return new ConsumerHandle(dispatcher, stream, spec, listener, outbox, null, true);
     }
 
     /// What serves it; `null` if that is gone. Marks it for the turn. Apply thread.
-    private @Nullable LedQueue server() {
-        return copy ? dispatcher.copies().use(queue.id()) : dispatcher.use(queue.id());
+    private @Nullable AbstractLeaderQueue servingQueue() {
+        return readsReplica ? dispatcher.streamReplicas().markAndGet(queue.id()) : dispatcher.markAndGet(queue.id());
     }
 
-    Consuming consuming() {
-        return consuming;
+    QueueConsumerState state() {
+        return state;
     }
 
-    long place() {
-        return place;
+    long resumePoint() {
+        return resumePoint;
     }
 
-    void subscribed(long itsPlace) {
-        place = itsPlace;
-        listener.subscribed(this);
+    void onSubscribed(long newResumePoint) {
+        resumePoint = newResumePoint;
+        listener.onSubscribed(this);
     }
 
     /// Who has in hand what this consumer was given.
-    Holder holder() {
-        return consuming;
+    DeliveryOwner owner() {
+        return state;
     }
 
-    void begin() {
-        Runnable refuse =
+    void start() {
+        Runnable reject =
                 () -> {
-                    if (!ended) {
-                        Refused refused = dispatcher.inaccessible(queue);
-                        tell(() -> listener.refused(this, refused.reason(), refused.message()));
+                    if (!cancelled) {
+                        Rejected rejection = dispatcher.inaccessibleRejection(queue);
+                        execute(() -> listener.onRejected(this, rejection.reason(), rejection.message()));
                     }
                 };
-        if (copy) {
-            dispatcher.copies().begin(consuming.spec.offset(), this::subscribe, refuse);
-        } else if (before == null) {
-            dispatcher.request(this::subscribe, refuse);
+        if (readsReplica) {
+            dispatcher.streamReplicas().startConsumer(state.spec.offset(), this::subscribe, reject);
+        } else if (resumeState == null) {
+            dispatcher.request(this::subscribe, reject);
         } else {
-            dispatcher.goOn(this::subscribe, refuse);
+            dispatcher.requestResume(this::subscribe, reject);
         }
     }
 
     private void subscribe() {
-        if (ended || consuming.outlet.ended()) {
+        if (cancelled || state.outbox.isClosed()) {
             return;
         }
-        LedQueue at = copy ? dispatcher.copies().open(queue) : dispatcher.use(queue.id());
-        if (at == null) {
-            refuse(Refusals.notFound(queue));
+        AbstractLeaderQueue target = readsReplica ? dispatcher.streamReplicas().open(queue) : dispatcher.markAndGet(queue.id());
+        if (target == null) {
+            reject(QueueRejections.notFound(queue));
             return;
         }
-        Refused refused = before == null ? at.add(consuming) : at.goOn(consuming, before);
-        if (refused != null) {
-            refuse(refused);
+        Rejected rejection = resumeState == null ? target.addConsumer(state) : target.resumeConsumer(state, resumeState);
+        if (rejection != null) {
+            reject(rejection);
         }
     }
 
-    private void refuse(Refused refused) {
-        consuming.outlet.add(() -> listener.refused(this, refused.reason(), refused.message()));
-        dispatcher.hasEvents(consuming.outlet);
+    private void reject(Rejected rejection) {
+        state.outbox.add(() -> listener.onRejected(this, rejection.reason(), rejection.message()));
+        dispatcher.markForFlush(state.outbox);
     }
 
-    void delivered(Delivery delivery) {
-        heard++;
-        listener.delivered(this, delivery);
+    void onDelivered(Delivery delivery) {
+        receivedCount++;
+        listener.onDelivery(this, delivery);
     }
 
     @Override
@@ -145,26 +145,26 @@ final class ConsumerHandle implements QueueConsumer {
 
     @Override
     public long nextOffset() {
-        return consuming.nextOffset;
+        return state.nextOffset;
     }
 
     @Override
     public void settle(long first, long last, Settlement settlement) {
-        settle(settlement, at -> at.settle(consuming, first, last, settlement));
+        settle(settlement, target -> target.settle(state, first, last, settlement));
     }
 
     /// An acknowledgement for which no delivery waits has time until the next turn: to wake the apply thread for it costs as much as a message.
-    private void settle(Settlement settlement, Consumer<LedQueue> work) {
-        long known = heard;
+    private void settle(Settlement settlement, Consumer<AbstractLeaderQueue> work) {
+        long received = receivedCount;
         dispatcher.submitLazily(
                 () -> {
-                    LedQueue at = server();
-                    consuming.heard(known);
-                    if (at != null) {
-                        work.accept(at);
+                    AbstractLeaderQueue target = servingQueue();
+                    state.onDeliveriesReceived(received);
+                    if (target != null) {
+                        work.accept(target);
                     }
                 });
-        if (settlement != Settlement.ACK || consuming.waitsForRoom()) {
+        if (settlement != Settlement.ACK || state.isBlocked()) {
             dispatcher.schedule();
         }
     }
@@ -173,77 +173,77 @@ final class ConsumerHandle implements QueueConsumer {
     public void settle(long[] ranges, Settlement settlement) {
         settle(
                 settlement,
-                at -> {
+                target -> {
                     for (int i = 0; i < ranges.length; i += 2) {
-                        at.settle(consuming, ranges[i], ranges[i + 1], settlement);
+                        target.settle(state, ranges[i], ranges[i + 1], settlement);
                     }
                 });
     }
 
     @Override
-    public void windowOpened() {
-        if (poked.compareAndSet(false, true)) {
+    public void onWindowOpened() {
+        if (wakeupPending.compareAndSet(false, true)) {
             dispatcher.submit(
                     () -> {
-                        poked.set(false);
-                        LedQueue at = server();
-                        if (at != null) {
-                            at.windowOpened(consuming);
+                        wakeupPending.set(false);
+                        AbstractLeaderQueue target = servingQueue();
+                        if (target != null) {
+                            target.onWindowOpened(state);
                         }
                     });
         }
     }
 
     @Override
-    public void takeTurn(Runnable then) {
-        if (copy) {
+    public void claimWindowCredit(Runnable then) {
+        if (readsReplica) {
             // There may be no turns at this node: nobody waits for them.
-            windowOpened();
-            tell(then);
+            onWindowOpened();
+            execute(then);
             return;
         }
-        dispatcher.attend(
+        dispatcher.requestUrgent(
                 () -> {
-                    LedQueue at = dispatcher.use(queue.id());
-                    if (at != null) {
-                        at.windowOpened(consuming);
+                    AbstractLeaderQueue target = dispatcher.markAndGet(queue.id());
+                    if (target != null) {
+                        target.onWindowOpened(state);
                     }
                     // Told at the end of this turn, when the queue has given what it can.
-                    consuming.outlet.add(then);
-                    dispatcher.hasEvents(consuming.outlet);
+                    state.outbox.add(then);
+                    dispatcher.markForFlush(state.outbox);
                 },
-                () -> tell(then));
+                () -> execute(then));
     }
 
     @Override
     public void cancel(Runnable done) {
-        if (copy) {
+        if (readsReplica) {
             // It may not have begun.
-            ended = true;
+            cancelled = true;
             dispatcher.submit(() -> remove(done));
             return;
         }
-        dispatcher.farewell(
+        dispatcher.requestTeardown(
                 () -> remove(done),
                 () -> {
-                    ended = true;
-                    tell(done);
+                    cancelled = true;
+                    execute(done);
                 });
     }
 
     private void remove(Runnable done) {
-        LedQueue at = server();
-        if (at == null || at.remove(consuming, () -> tell(done))) {
-            cancelled(done);
+        AbstractLeaderQueue target = servingQueue();
+        if (target == null || target.removeConsumer(state, () -> execute(done))) {
+            onCancelled(done);
         }
     }
 
-    private void tell(Runnable event) {
-        consuming.outlet.tell(event);
+    private void execute(Runnable event) {
+        state.outbox.execute(event);
     }
 
-    private void cancelled(Runnable done) {
-        consuming.outlet.add(done);
-        dispatcher.hasEvents(consuming.outlet);
+    private void onCancelled(Runnable done) {
+        state.outbox.add(done);
+        dispatcher.markForFlush(state.outbox);
     }
 }

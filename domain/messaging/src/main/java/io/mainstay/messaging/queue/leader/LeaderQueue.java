@@ -11,14 +11,14 @@ import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.message.DeadReason;
+import io.mainstay.messaging.message.DeadLetterReason;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.command.QueueCommand;
-import io.mainstay.messaging.queue.command.Sequences;
-import io.mainstay.messaging.queue.flow.FallingBehind;
-import io.mainstay.messaging.queue.state.Entry;
+import io.mainstay.messaging.queue.command.MessageSequence;
+import io.mainstay.messaging.queue.flow.ConsumerLagDetector;
+import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.QueueState;
-import io.mainstay.messaging.queue.state.Refused;
+import io.mainstay.messaging.queue.state.RejectedMessage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,118 +35,118 @@ import java.util.function.Consumer;
 ///
 /// A message is ready, or in hand of a holder, or dying (on its way to a dead letter exchange), or settled; it is settled here at once and in the log a
 /// moment later.
-final class LeaderQueue extends LedQueue {
+final class LeaderQueue extends AbstractLeaderQueue {
 
     /// Deliveries in one turn: other queues have theirs.
-    private static final int DELIVERIES_PER_TURN = 1_000;
+    private static final int MAX_DELIVERIES_PER_ITERATION = 1_000;
 
     /// Messages that go for their age or number in one turn: other queues have theirs.
-    static final int GONE_PER_TURN = 4_096;
+    static final int MAX_DROPS_PER_ITERATION = 4_096;
 
     private @Nullable QueueState state;
     private @Nullable ReadyMessages ready;
-    private final Consumers consumers = new Consumers();
-    private final InHand inHand;
-    private final Handovers handovers;
+    private final ConsumerSelector consumers = new ConsumerSelector();
+    private final UnackedMessages unacked;
+    private final DeliveryOwnership ownership;
 
     /// How often messages came back that did so under this leader.
-    private final Map<Long, Integer> notedReturns = new HashMap<>();
+    private final Map<Long, Integer> returnCounts = new HashMap<>();
 
-    private final Bodies bodies;
+    private final QueueReadAhead readAhead;
 
     /// See [#entry].
-    private @Nullable Entry asked;
+    private @Nullable QueueEntry cachedEntry;
 
-    private long askedSequence;
-    private final BooleanSupplier wanted = this::isWantedNow;
+    private long cachedSequence;
+    private final BooleanSupplier demand = this::hasDemand;
 
     /// What cannot be read.
-    private final Set<Long> aside = new LinkedHashSet<>();
+    private final Set<Long> unreadable = new LinkedHashSet<>();
 
-    private final Gets gets;
-    private final DeadLetters dead;
-    private final Expiry expiry;
-    private final FallingBehind fallingBehind = new FallingBehind();
-    private final QueueCounts counts = new QueueCounts();
+    private final PendingGets gets;
+    private final DeadLetterPublisher deadLetters;
+    private final QueueExpiry expiry;
+    private final ConsumerLagDetector lagDetector = new ConsumerLagDetector();
+    private final QueueCounters counters = new QueueCounters();
 
-    private final Reservations reservations;
-    private final OwnDeletion deletion;
+    private final DeliveryReservations reservations;
+    private final QueueAutoDeleter autoDeleter;
     private boolean hadConsumer;
     private boolean hadState;
-    private final long ledSinceMs;
+    private final long leaderSinceMs;
     private long published;
     private long delivered;
     private long acked;
     private long redelivered;
 
-    LeaderQueue(Dispatcher dispatcher, QueueView view) {
+    LeaderQueue(QueueDispatcher dispatcher, QueueView view) {
         super(dispatcher, view);
-        this.inHand = new InHand(dispatcher, this);
-        this.handovers =
-                new Handovers(
-                        inHand,
+        this.unacked = new UnackedMessages(dispatcher, this);
+        this.ownership =
+                new DeliveryOwnership(
+                        unacked,
                         consumers,
                         sequence -> ready != null && ready.takeDelivered(sequence));
-        this.gets = new Gets(dispatcher, this);
-        this.reservations = new Reservations(dispatcher, view.id());
-        this.deletion = new OwnDeletion(dispatcher, this);
-        this.bodies = new Bodies(dispatcher, this);
-        this.dead = new DeadLetters(dispatcher, this);
-        this.ledSinceMs = dispatcher.nowMs();
-        this.expiry = new Expiry(dispatcher, this);
+        this.gets = new PendingGets(dispatcher, this);
+        this.reservations = new DeliveryReservations(dispatcher, view.id());
+        this.autoDeleter = new QueueAutoDeleter(dispatcher, this);
+        this.readAhead = new QueueReadAhead(dispatcher, this);
+        this.deadLetters = new DeadLetterPublisher(dispatcher, this);
+        this.leaderSinceMs = dispatcher.nowMs();
+        this.expiry = new QueueExpiry(dispatcher, this);
     }
 
     @Override
-    void opened(QueueState opened) {
+    void onOpened(QueueState opened) {
         if (state != opened) {
             state = opened;
             hadState = true;
-            ready = new ReadyMessages(opened, ledSinceMs);
-            asked = null;
+            ready = new ReadyMessages(opened, leaderSinceMs);
+            cachedEntry = null;
         }
     }
 
     @Override
-    void takenOver(QueueState held) {
-        super.takenOver(held);
+    void onTakenOver(QueueState current) {
+        super.onTakenOver(current);
         if (ready != null) {
-            ready.takenOver();
+            ready.onTakenOver();
         }
     }
 
     @Override
-    void applied() {
+    void onApplied() {
         ReadyMessages messages = ready;
         if (messages != null) {
             published += messages.refresh();
             // Who waits for a message gets it, however few the queue may keep.
             if (consumers.isEmpty() && gets.isEmpty()) {
-                dropSurplus(messages);
+                dropOverflow(messages);
             }
         }
     }
 
     @Override
-    void changed() {
-        used();
+    void onSettingsChanged() {
+        markUsed();
         if (ready != null) {
-            dropSurplus(ready);
+            dropOverflow(ready);
         }
     }
 
     /// Lets the oldest messages go that are too many, [#GONE_PER_TURN] at most.
     ///
     /// @return whether there are more of them: the next turn goes on
-    private boolean dropSurplus(ReadyMessages messages) {
+    private boolean dropOverflow(ReadyMessages messages) {
         QueueSettings settings = view.settings();
-        if (settings.overflow() != QueueSettings.Overflow.DROP_HEAD || dispatcher.isClaimed()) {
+        if (settings.overflow() != QueueSettings.Overflow.DROP_HEAD || dispatcher.isRecovering()) {
             return false;
         }
-        int left = GONE_PER_TURN;
+        int left = MAX_DROPS_PER_ITERATION;
         while (settings.maxLength() >= 0 && messages.count() > settings.maxLength()
                 || settings.maxBytes() >= 0 && messages.bytes() > settings.maxBytes()) {
             long sequence = messages.oldest();
-            if (sequence == ReadyMessages.NONE || dead.isFull()) {
+            if (sequence == ReadyMessages.NONE || deadLetters.isFull()) {
                 // The dead letters under way call again.
                 return false;
             }
@@ -154,49 +154,49 @@ final class LeaderQueue extends LedQueue {
                 return true;
             }
             messages.take(sequence);
-            die(sequence, DeadReason.MAX_LENGTH);
+            discard(sequence, DeadLetterReason.MAX_LENGTH);
         }
         return false;
     }
 
     @Override
-    void refused(Refused message) {
+    void onPublishRejected(RejectedMessage message) {
         if (view.settings().overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX
                 && view.settings().deadLetterExchange() != null
-                && !ended()) {
-            dead.add(message);
+                && !isClosed()) {
+            deadLetters.add(message);
         }
     }
 
-    private void die(long sequence, DeadReason reason) {
-        if (ended()) {
+    private void discard(long sequence, DeadLetterReason reason) {
+        if (isClosed()) {
             return;
         }
-        notedReturns.remove(sequence);
-        bodies.forget(sequence);
+        returnCounts.remove(sequence);
+        readAhead.evict(sequence);
         if (view.settings().deadLetterExchange() == null) {
-            settles.add(sequence);
-            dispatcher.settleNow();
+            settlements.add(sequence);
+            dispatcher.flushSettlements();
         } else {
-            dead.add(sequence, reason);
+            deadLetters.add(sequence, reason);
         }
     }
 
     /// The message cannot be read: it stays until the queue is purged.
-    void putAside(long sequence) {
-        aside.add(sequence);
+    void markUnreadable(long sequence) {
+        unreadable.add(sequence);
     }
 
     /// Remembered until another one is asked for: each turn asks for the first, and a queue that lags behind may not have it in the heap.
-    Entry entry(long sequence) {
-        Entry entry = asked;
-        if (entry == null || sequence != askedSequence) {
+    QueueEntry entry(long sequence) {
+        QueueEntry entry = cachedEntry;
+        if (entry == null || sequence != cachedSequence) {
             entry =
                     Check.present(state, "queue %d", view.id())
-                            .laneOf(sequence)
-                            .entry(Sequences.number(sequence));
-            asked = entry;
-            askedSequence = sequence;
+                            .levelOf(sequence)
+                            .entry(MessageSequence.number(sequence));
+            cachedEntry = entry;
+            cachedSequence = sequence;
         }
         return entry;
     }
@@ -206,7 +206,7 @@ final class LeaderQueue extends LedQueue {
     }
 
     @Override
-    List<Peek.Upcoming> peek(int max, long maxBytes) {
+    List<QueuePeek.PeekedEntry> peek(int max, long maxBytes) {
         ReadyMessages messages = ready;
         if (messages == null) {
             return List.of();
@@ -214,10 +214,10 @@ final class LeaderQueue extends LedQueue {
         return messages.upcoming(max, maxBytes).stream()
                 .map(
                         sequence ->
-                                new Peek.Upcoming(
+                                new QueuePeek.PeekedEntry(
                                         sequence,
-                                        messages.redelivered(sequence),
-                                        returns(sequence),
+                                        messages.isRedelivered(sequence),
+                                        returnCount(sequence),
                                         entry(sequence)))
                 .toList();
     }
@@ -228,247 +228,247 @@ final class LeaderQueue extends LedQueue {
     boolean deliver() {
         ReadyMessages messages = ready;
         if (messages == null) {
-            gets.foundNothing(() -> counts.empty(1));
+            gets.onQueueEmpty(() -> counters.recordEmptyGets(1));
             return false;
         }
-        int left = DELIVERIES_PER_TURN;
+        int left = MAX_DELIVERIES_PER_ITERATION;
         // Where nobody has room, nothing is looked at or read: such a queue takes no heap.
-        boolean room = messages.count() == 0 || isWantedNow();
-        while (left > 0 && room && (!gets.isEmpty() || !consumers.isEmpty())) {
+        boolean hasDemand = messages.count() == 0 || hasDemand();
+        while (left > 0 && hasDemand && (!gets.isEmpty() || !consumers.isEmpty())) {
             long sequence = messages.peek();
             if (sequence == ReadyMessages.NONE) {
-                gets.foundNothing(() -> counts.empty(1));
+                gets.onQueueEmpty(() -> counters.recordEmptyGets(1));
                 break;
             }
-            if (bodies.takeUnreadable(sequence)) {
+            if (readAhead.removeIfUnreadable(sequence)) {
                 // It stays in the queue and is not delivered by this leader.
                 messages.take(sequence);
-                aside.add(sequence);
+                unreadable.add(sequence);
                 continue;
             }
-            Entry entry = entry(sequence);
+            QueueEntry entry = entry(sequence);
             // A new message is offered once, however short it may live: who waits for it gets it.
-            if (messages.offered(sequence) && expiry.expired(entry)) {
+            if (messages.wasOffered(sequence) && expiry.isExpired(entry)) {
                 if (!expire(messages, sequence)) {
                     break;
                 }
                 left--;
                 continue;
             }
-            ByteBuffer body = mayDeliver(sequence) ? bodies.of(sequence, entry, wanted) : null;
-            if (body == null && !isWantedNow()) {
+            ByteBuffer body = mayDeliver(sequence) ? readAhead.getOrFetch(sequence, entry, demand) : null;
+            if (body == null && !hasDemand()) {
                 break;
             }
             if (body == null) {
-                holdPublishers(messages);
+                updateThrottle(messages);
                 // Goes on in a moment: what waits for that has not expired for want of a consumer.
                 return false;
             }
-            if (!give(messages, sequence, entry, body)) {
+            if (!deliverOne(messages, sequence, entry, body)) {
                 break;
             }
-            bodies.forget(sequence);
+            readAhead.evict(sequence);
             left--;
         }
         boolean more = left == 0;
         if (left > 0) {
-            messages.offeredAll();
-            more = dropSurplus(messages);
+            messages.markAllOffered();
+            more = dropOverflow(messages);
         }
         more |= expiry.expireHeads(messages);
-        holdPublishers(messages);
+        updateThrottle(messages);
         return more;
     }
 
     /// Whether somebody would take a message now. Consumers who have no room make the queue's turn when they have some.
-    private boolean isWantedNow() {
-        return !gets.isEmpty() || consumers.hasRoom(view.settings().singleActiveConsumer());
+    private boolean hasDemand() {
+        return !gets.isEmpty() || consumers.hasCapacity(view.settings().singleActiveConsumer());
     }
 
-    private void holdPublishers(ReadyMessages messages) {
-        boolean falling =
-                fallingBehind.update(dispatcher.monotonicMs(), messages.count(), acked)
+    private void updateThrottle(ReadyMessages messages) {
+        boolean lagging =
+                lagDetector.update(dispatcher.monotonicMs(), messages.count(), acked)
                         && !consumers.isEmpty();
-        dispatcher.flowing().set(view.id(), falling);
+        dispatcher.throttledQueues().set(view.id(), lagging);
     }
 
-    private boolean give(ReadyMessages messages, long sequence, Entry entry, ByteBuffer body) {
-        boolean again = messages.redelivered(sequence);
-        int returns = returns(sequence);
+    private boolean deliverOne(ReadyMessages messages, long sequence, QueueEntry entry, ByteBuffer body) {
+        boolean wasDelivered = messages.isRedelivered(sequence);
+        int returns = returnCount(sequence);
         // Consumers first: had the message come before the question, one of them would have it.
-        Consuming consumer =
-                consumers.takeRoom(entry.bodyBytes(), view.settings().singleActiveConsumer());
+        QueueConsumerState consumer =
+                consumers.acquireNext(entry.bodyBytes(), view.settings().singleActiveConsumer());
         if (consumer != null) {
             messages.take(sequence);
-            hold(consumer, sequence, consumer.spec.autoAck(), again);
-            consumer.deliver(new Delivery(sequence, again, returns, new StoredMessage(body)));
-            dispatcher.hasEvents(consumer.outlet);
+            recordDelivery(consumer, sequence, consumer.spec.autoAck(), wasDelivered);
+            consumer.deliver(new Delivery(sequence, wasDelivered, returns, new StoredMessage(body)));
+            dispatcher.markForFlush(consumer.outbox);
             return true;
         }
-        Gets.Get get = gets.poll();
+        PendingGets.Get get = gets.poll();
         if (get == null) {
             return false;
         }
         messages.take(sequence);
-        Delivery delivery = new Delivery(sequence, again, returns, new StoredMessage(body));
-        hold(get.getting, sequence, get.autoAck, again);
+        Delivery delivery = new Delivery(sequence, wasDelivered, returns, new StoredMessage(body));
+        recordDelivery(get.owner, sequence, get.autoAck, wasDelivered);
         if (view.type() == QueueView.Type.CLASSIC) {
             // As in RabbitMQ, whose quorum queues count what has expired and is still there.
             expiry.expireHeads(messages);
         }
         long left = messages.count();
-        get.answer(new GetOutcome.Got(delivery, left));
+        get.respond(new GetOutcome.Fetched(delivery, left));
         return true;
     }
 
-    private void hold(Holder holder, long sequence, boolean autoAck, boolean again) {
+    private void recordDelivery(DeliveryOwner owner, long sequence, boolean autoAck, boolean wasDelivered) {
         delivered++;
-        redelivered += again ? 1 : 0;
-        counts.handedOut(holder, autoAck);
+        redelivered += wasDelivered ? 1 : 0;
+        counters.recordDelivery(owner, autoAck);
         if (autoAck) {
             acked++;
-            notedReturns.remove(sequence);
-            settles.add(sequence);
+            returnCounts.remove(sequence);
+            settlements.add(sequence);
         } else {
-            inHand.add(sequence, holder);
+            unacked.add(sequence, owner);
         }
-        dispatcher.hasEvents(holder.outlet);
+        dispatcher.markForFlush(owner.outbox);
     }
 
     private boolean mayDeliver(long sequence) {
-        return reservations.has(Check.present(state, "queue"), sequence);
+        return reservations.ensureReserved(Check.present(state, "queue"), sequence);
     }
 
     // --- time ------------------------------------------------------------------------------------
 
     /// The message goes for its age, unless too many dead letters are under way.
     boolean expire(ReadyMessages messages, long sequence) {
-        if (dead.isFull()) {
+        if (deadLetters.isFull()) {
             return false;
         }
         messages.take(sequence);
-        die(sequence, DeadReason.EXPIRED);
+        discard(sequence, DeadLetterReason.EXPIRED);
         return true;
     }
 
     @Override
-    void woken() {
-        inHand.timeOut();
-        if (dispatcher.isClaimed()) {
+    void onWakeUp() {
+        unacked.checkTimeouts();
+        if (dispatcher.isRecovering()) {
             // Its consumers may be about to say that they are there.
-            dispatcher.wake(this, dispatcher.nowMs() + Dispatcher.AGAIN_MS);
-        } else if (consumers.isEmpty() && !ended()) {
-            expiry.deleteUnused();
+            dispatcher.wake(this, dispatcher.nowMs() + QueueDispatcher.RETRY_BACKOFF_MS);
+        } else if (consumers.isEmpty() && !isClosed()) {
+            expiry.deleteIfUnused();
         }
     }
 
-    private boolean hasLostItsConsumers() {
+    private boolean isAutoDeleteDue() {
         return view.autoDelete() && consumers.isEmpty();
     }
 
     void deleteUnused() {
-        deletion.begin(() -> consumers.isEmpty() && expiry.isUnused(), () -> {});
+        autoDeleter.start(() -> consumers.isEmpty() && expiry.isUnused(), () -> {});
     }
 
     @Override
-    void used() {
-        expiry.used();
+    void markUsed() {
+        expiry.markUsed();
     }
 
     // --- what clients ask ------------------------------------------------------------------------
 
-    private TopologyOutcome.@Nullable Refused refusal(ConsumerSpec consumer) {
-        boolean refused =
+    private TopologyOutcome.@Nullable Rejected checkExclusive(ConsumerSpec consumer) {
+        boolean rejected =
                 view.settings().singleActiveConsumer()
                         // RabbitMQ's quorum queues do not look at it, and one is served alone
                         // anyway.
                         ? consumer.exclusive() && view.type() != QueueView.Type.QUORUM
-                        : consumers.anyExclusive()
+                        : consumers.hasExclusive()
                                 || (consumer.exclusive() && !consumers.isEmpty());
-        return refused
-                ? new TopologyOutcome.Refused(Reason.ACCESS_REFUSED, shown() + " in exclusive use")
+        return rejected
+                ? new TopologyOutcome.Rejected(Reason.ACCESS_REFUSED, displayName() + " in exclusive use")
                 : null;
     }
 
     @Override
-    TopologyOutcome.@Nullable Refused add(Consuming consumer) {
-        TopologyOutcome.Refused refused = refusal(consumer.spec);
-        if (refused == null) {
+    TopologyOutcome.@Nullable Rejected addConsumer(QueueConsumerState consumer) {
+        TopologyOutcome.Rejected rejected = checkExclusive(consumer.spec);
+        if (rejected == null) {
             consumers.add(consumer);
-            added(consumer);
+            onConsumerAdded(consumer);
         }
-        return refused;
+        return rejected;
     }
 
-    private void added(Consuming consumer) {
-        used();
+    private void onConsumerAdded(QueueConsumerState consumer) {
+        markUsed();
         hadConsumer = true;
-        know(consumer.outlet);
-        consumer.subscribed(consumer.arrival);
-        dispatcher.hasEvents(consumer.outlet);
+        attachSession(consumer.outbox);
+        consumer.notifySubscribed(consumer.arrival);
+        dispatcher.markForFlush(consumer.outbox);
     }
 
     @Override
-    TopologyOutcome.@Nullable Refused goOn(Consuming consumer, Before before) {
-        Consuming was = before.consuming();
-        if (was != null) {
-            consumers.remove(was);
+    TopologyOutcome.@Nullable Rejected resumeConsumer(QueueConsumerState consumer, ResumeState resume) {
+        QueueConsumerState previous = resume.previousState();
+        if (previous != null) {
+            consumers.remove(previous);
         }
-        know(consumer.outlet);
-        long[] acknowledged = before.acknowledged();
+        attachSession(consumer.outbox);
+        long[] acknowledged = resume.acknowledged();
         for (int i = 0; i < acknowledged.length; i += 2) {
             settle(consumer, acknowledged[i], acknowledged[i + 1], Settlement.ACK);
         }
-        keep(consumer, before.inHand(), was);
-        if (was != null) {
+        restoreUnacked(consumer, resume.unacked(), previous);
+        if (previous != null) {
             // What did not arrive, before anything that stands behind it.
-            for (long sequence : inHand.of(was)) {
-                inHand.remove(sequence);
-                comeBack(sequence);
+            for (long sequence : unacked.ownedBy(previous)) {
+                unacked.remove(sequence);
+                requeue(sequence);
             }
         }
-        TopologyOutcome.Refused refused = before.over() ? null : refusal(consumer.spec);
-        if (refused == null && !before.over()) {
-            consumers.add(consumer, before.place());
-            if (consumer.inHand > 0) {
-                consumers.holds(consumer);
+        TopologyOutcome.Rejected rejected = resume.cancelled() ? null : checkExclusive(consumer.spec);
+        if (rejected == null && !resume.cancelled()) {
+            consumers.add(consumer, resume.resumePoint());
+            if (consumer.unackedCount > 0) {
+                consumers.onResumedWithUnacked(consumer);
             }
-            added(consumer);
+            onConsumerAdded(consumer);
         }
-        return refused;
+        return rejected;
     }
 
     @Override
-    void keep(Holder holder, long[] ranges, @Nullable Holder was) {
-        know(holder.outlet);
-        handovers.keep(holder, ranges, was);
+    void restoreUnacked(DeliveryOwner owner, long[] ranges, @Nullable DeliveryOwner previous) {
+        attachSession(owner.outbox);
+        ownership.restore(owner, ranges, previous);
     }
 
     @Override
-    boolean remove(Consuming consumer, Runnable gone) {
+    boolean removeConsumer(QueueConsumerState consumer, Runnable onDeleted) {
         boolean removed = consumers.remove(consumer);
         if (removed) {
-            used();
+            markUsed();
         }
-        boolean goes = removed && consumers.isEmpty() && hadConsumer && view.autoDelete();
-        return !goes || !deletion.begin(this::hasLostItsConsumers, gone);
+        boolean autoDeleteDue = removed && consumers.isEmpty() && hadConsumer && view.autoDelete();
+        return !autoDeleteDue || !autoDeleter.start(this::isAutoDeleteDue, onDeleted);
     }
 
     @Override
-    void windowOpened(Consuming consumer) {
-        consumers.roomAgain(consumer);
+    void onWindowOpened(QueueConsumerState consumer) {
+        consumers.unpark(consumer);
     }
 
     @Override
-    void get(Getting getting, boolean autoAck, Consumer<GetOutcome> done) {
-        used();
-        know(getting.outlet);
-        gets.add(getting, autoAck, done);
+    void get(BasicGetOwner getOwner, boolean autoAck, Consumer<GetOutcome> done) {
+        markUsed();
+        attachSession(getOwner.outbox);
+        gets.add(getOwner, autoAck, done);
     }
 
     @Override
-    void settle(Holder holder, long first, long last, Settlement settlement) {
-        handovers.eachKnown(holder, first, last, sequence -> settle(holder, sequence, settlement));
+    void settle(DeliveryOwner owner, long first, long last, Settlement settlement) {
+        ownership.forEachReceived(owner, first, last, sequence -> settle(owner, sequence, settlement));
     }
 
     @Override
@@ -477,111 +477,111 @@ final class LeaderQueue extends LedQueue {
     }
 
     @Override
-    boolean takeInHand(Holder holder, long sequence) {
-        if (!handovers.letGo(holder, sequence, false)) {
+    boolean takeForTransaction(DeliveryOwner owner, long sequence) {
+        if (!ownership.trySettle(owner, sequence, false)) {
             return false;
         }
         acked++;
-        notedReturns.remove(sequence);
+        returnCounts.remove(sequence);
         return true;
     }
 
     @Override
-    void committed(long sequence) {
-        if (!ended() && holds(sequence)) {
-            settles.add(sequence);
-            dispatcher.touch(this);
+    void onTransactionCommitted(long sequence) {
+        if (!isClosed() && contains(sequence)) {
+            settlements.add(sequence);
+            dispatcher.markDirty(this);
         }
     }
 
     @Override
-    void giveInHandBack(long sequence) {
-        comeBack(sequence);
+    void onTransactionFailed(long sequence) {
+        requeue(sequence);
     }
 
     @Override
-    void settle(Holder holder, long sequence, Settlement settlement) {
-        if (!handovers.letGo(holder, sequence, settlement == Settlement.ACK)) {
+    void settle(DeliveryOwner owner, long sequence, Settlement settlement) {
+        if (!ownership.trySettle(owner, sequence, settlement == Settlement.ACK)) {
             return;
         }
         switch (settlement) {
             case ACK -> {
                 acked++;
-                notedReturns.remove(sequence);
-                settles.add(sequence);
+                returnCounts.remove(sequence);
+                settlements.add(sequence);
             }
-            case REQUEUE -> comeBack(sequence);
-            case REJECT -> die(sequence, DeadReason.REJECTED);
+            case REQUEUE -> requeue(sequence);
+            case REJECT -> discard(sequence, DeadLetterReason.REJECTED);
         }
     }
 
-    private void comeBack(long sequence) {
-        if (ended()) {
+    private void requeue(long sequence) {
+        if (isClosed()) {
             return;
         }
         ReadyMessages messages = Check.present(ready, "queue");
-        messages.giveBack(sequence);
+        messages.requeue(sequence);
         long limit = view.settings().deliveryLimit();
         if (view.type() == QueueView.Type.QUORUM) {
-            dispatcher.log(new QueueCommand.Return(view.id(), new long[] {sequence}));
-            int returns = returns(sequence) + 1;
-            notedReturns.put(sequence, returns);
+            dispatcher.enqueueCommand(new QueueCommand.Return(view.id(), new long[] {sequence}));
+            int returns = returnCount(sequence) + 1;
+            returnCounts.put(sequence, returns);
             if (limit >= 0 && returns > limit) {
                 messages.take(sequence);
-                die(sequence, DeadReason.DELIVERY_LIMIT);
+                discard(sequence, DeadLetterReason.DELIVERY_LIMIT);
             }
         }
-        dropSurplus(messages);
+        dropOverflow(messages);
     }
 
     /// How often it came back, with what is not in the log yet.
-    int returns(long sequence) {
-        Integer noted = notedReturns.get(sequence);
-        return noted != null
-                ? noted
+    int returnCount(long sequence) {
+        Integer known = returnCounts.get(sequence);
+        return known != null
+                ? known
                 : Check.present(state, "queue")
-                        .laneOf(sequence)
-                        .returns(Sequences.number(sequence));
+                        .levelOf(sequence)
+                        .returnCount(MessageSequence.number(sequence));
     }
 
     @Override
-    void close(Outlet outlet, Countdown left) {
-        gets.forget(outlet);
-        for (long sequence : inHand.of(outlet)) {
-            inHand.remove(sequence);
-            comeBack(sequence);
+    void closeSession(SessionOutbox outbox, CompletionCountdown left) {
+        gets.removeSession(outbox);
+        for (long sequence : unacked.ownedBy(outbox)) {
+            unacked.remove(sequence);
+            requeue(sequence);
         }
-        consumers.copy().stream()
-                .filter(consumer -> consumer.outlet == outlet)
-                .forEach(consumer -> end(consumer, left.oneMore()));
+        consumers.toList().stream()
+                .filter(consumer -> consumer.outbox == outbox)
+                .forEach(consumer -> removeThenRun(consumer, left.addTask()));
     }
 
-    private void end(Consuming consumer, Runnable done) {
-        if (remove(consumer, done)) {
+    private void removeThenRun(QueueConsumerState consumer, Runnable done) {
+        if (removeConsumer(consumer, done)) {
             done.run();
         }
     }
 
     @Override
-    void end(TopologyOutcome.Refused why) {
-        for (Consuming consumer : consumers.copy()) {
+    void shutDown(TopologyOutcome.Rejected rejection) {
+        for (QueueConsumerState consumer : consumers.toList()) {
             consumers.remove(consumer);
-            consumer.cancelled(why.message(), why.reason() == Reason.INACCESSIBLE);
-            dispatcher.hasEvents(consumer.outlet);
+            consumer.notifyCancelled(rejection.message(), rejection.reason() == Reason.INACCESSIBLE);
+            dispatcher.markForFlush(consumer.outbox);
         }
-        gets.fail(why);
-        dispatcher.flowing().set(view.id(), false);
+        gets.failAll(rejection);
+        dispatcher.throttledQueues().set(view.id(), false);
         // Timers, readers and sessions may still know it: there is nothing left for them.
-        inHand.clear();
-        aside.clear();
-        bodies.end();
+        unacked.clear();
+        unreadable.clear();
+        readAhead.close();
         ready = null;
         state = null;
-        asked = null;
-        forgetSessions();
+        cachedEntry = null;
+        detachAllSessions();
     }
 
-    boolean ended() {
+    boolean isClosed() {
         return state == null && hadState;
     }
 
@@ -596,19 +596,19 @@ final class LeaderQueue extends LedQueue {
                 sequence != ReadyMessages.NONE;
                 sequence = messages.peek()) {
             messages.take(sequence);
-            notedReturns.remove(sequence);
-            settles.add(sequence);
+            returnCounts.remove(sequence);
+            settlements.add(sequence);
         }
-        bodies.forgetAll();
-        count += aside.size();
-        aside.forEach(settles::add);
-        aside.clear();
-        dispatcher.settleNow();
+        readAhead.evictAll();
+        count += unreadable.size();
+        unreadable.forEach(settlements::add);
+        unreadable.clear();
+        dispatcher.flushSettlements();
         return new CountOutcome.Done(count);
     }
 
     @Override
-    String objection(boolean ifUnused, boolean ifEmpty) {
+    String deleteBlocker(boolean ifUnused, boolean ifEmpty) {
         if (ifUnused && !consumers.isEmpty()) {
             return "in use";
         }
@@ -616,45 +616,45 @@ final class LeaderQueue extends LedQueue {
     }
 
     /// Whether the message is there and not settled.
-    boolean holds(long sequence) {
-        QueueState held = state;
-        long number = Sequences.number(sequence);
-        return held != null
-                && held.lane(Sequences.lane(sequence)) != null
-                && number < held.laneOf(sequence).tail()
-                && held.laneOf(sequence).nextLive(number) == number;
+    boolean contains(long sequence) {
+        QueueState current = state;
+        long number = MessageSequence.number(sequence);
+        return current != null
+                && current.level(MessageSequence.priority(sequence)) != null
+                && number < current.levelOf(sequence).tail()
+                && current.levelOf(sequence).nextLive(number) == number;
     }
 
     /// Its dead letter is stored; it is done with.
-    void buried(long sequence) {
-        settles.add(sequence);
+    void onDeadLettered(long sequence) {
+        settlements.add(sequence);
         // After a crash before that the dead letter would be there twice.
-        dispatcher.settleNow();
+        dispatcher.flushSettlements();
     }
 
     @Override
     QueueStats stats() {
         ReadyMessages messages = ready;
-        QueueState held = state;
-        if (messages == null || held == null) {
+        QueueState current = state;
+        if (messages == null || current == null) {
             return new QueueStats(0, 0, 0, consumers.size(), 0, 0, 0, 0, 0, 0);
         }
-        counts.waits(
-                messages.count() > 0 && !consumers.isEmpty() && !isWantedNow(),
+        counters.recordBlocked(
+                messages.count() > 0 && !consumers.isEmpty() && !hasDemand(),
                 dispatcher.monotonicMs());
         long head = messages.peek();
         return new QueueStats(
                 messages.count(),
-                inHand.size(),
-                held.bytes(),
+                unacked.size(),
+                current.bytes(),
                 consumers.size(),
                 0,
                 published,
                 delivered,
                 acked,
                 redelivered,
-                duplicates(held),
-                counts.shown(
+                duplicates(current),
+                counters.toDetails(
                         messages.bytes(), head == ReadyMessages.NONE ? -1 : entry(head).timeMs()));
     }
 }

@@ -8,11 +8,11 @@ import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
-import io.mainstay.messaging.api.QueueSession.Transaction.Settled;
+import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.TopologyOutcome.Refused;
-import io.mainstay.messaging.queue.ingress.Ingress.TargetedMessage;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -27,7 +27,7 @@ public interface LeaderSession {
     QueueConsumer consume(QueueView queue, ConsumerSpec spec, DeliveryListener listener);
 
     /// Whether a queue that seems empty to [#get] waits by itself for what this node's clients published before.
-    boolean waitsForPublishes();
+    boolean awaitsPendingPublishes();
 
     /// See [io.mainstay.messaging.api.QueueSession#get].
     void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done);
@@ -41,16 +41,16 @@ public interface LeaderSession {
             int max,
             long maxBytes,
             Consumer<List<Delivery>> done,
-            Consumer<Refused> failed);
+            Consumer<Rejected> failed);
 
     /// See [io.mainstay.messaging.api.QueueSession#purge].
     void purge(QueueView queue, Consumer<CountOutcome> done);
 
     /// See [io.mainstay.messaging.api.QueueSession#inspect].
-    void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Refused> failed);
+    void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed);
 
     /// Whether the queue may be deleted on these conditions: told what is ready in it, or the objection. Nothing happens to it.
-    void mayDelete(QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done);
+    void checkDelete(QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done);
 
     /// The step of a transaction in this raft group.
     ///
@@ -58,8 +58,8 @@ public interface LeaderSession {
     /// @param done told on any thread
     void commit(
             List<TargetedMessage> messages,
-            List<Settled> settles,
-            Durability level,
+            List<PendingSettlement> settles,
+            Durability durability,
             Consumer<CommitResult> done);
 
     /// Ends consumers and returns what is in hand.

@@ -72,16 +72,16 @@ public final class NumberRanges {
     /// First and last of each range.
     public long[] toArray() {
         long[] all = new long[2 * ranges.size()];
-        int at = 0;
+        int index = 0;
         for (Map.Entry<Long, Long> range : ranges.entrySet()) {
-            all[at++] = range.getKey();
-            all[at++] = range.getValue();
+            all[index++] = range.getKey();
+            all[index++] = range.getValue();
         }
         return all;
     }
 
     /// Takes away what lies between these numbers, and notes first and last of each range of it.
-    public void takeBetween(long first, long last, List<Long> taken) {
+    public void removeBetween(long first, long last, List<Long> removed) {
         Map.Entry<Long, Long> range = ranges.floorEntry(first);
         if (range == null || range.getValue() < first) {
             range = ranges.higherEntry(first);
@@ -96,8 +96,8 @@ public final class NumberRanges {
             if (range.getValue() > to) {
                 ranges.put(to + 1, range.getValue());
             }
-            taken.add(from);
-            taken.add(to);
+            removed.add(from);
+            removed.add(to);
             range = ranges.higherEntry(to);
         }
     }

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
-import io.mainstay.messaging.queue.command.Sequences;
-import io.mainstay.messaging.queue.state.Lane;
+import io.mainstay.messaging.queue.command.MessageSequence;
+import io.mainstay.messaging.queue.state.PriorityLevel;
 import io.mainstay.messaging.queue.state.QueueState;
 
 import org.jspecify.annotations.Nullable;
@@ -24,37 +24,37 @@ final class ReadyMessages {
             new TreeMap<>(java.util.Comparator.reverseOrder());
 
     /// Of the lane that was asked about last: most queues have one.
-    private @Nullable Cursor latest;
+    private @Nullable Cursor lastCursor;
 
     private long count;
     private long bytes;
 
     private static final class Cursor {
-        final Lane lane;
-        final int number;
+        final PriorityLevel level;
+        final int priority;
 
         /// What was there and reserved when this leader began: an earlier one may have delivered it.
-        final long deliveredBefore;
+        final long redeliveredBelow;
 
-        final NumberRanges returned = new NumberRanges();
+        final NumberRanges requeued = new NumberRanges();
         long next;
         long knownTail;
 
         /// What is below was there when consumers were last looked at.
         long offeredTail;
 
-        Cursor(int number, Lane lane, long deliveredBefore) {
-            this.number = number;
-            this.lane = lane;
-            this.deliveredBefore = deliveredBefore;
+        Cursor(int priority, PriorityLevel level, long redeliveredBelow) {
+            this.priority = priority;
+            this.level = level;
+            this.redeliveredBelow = redeliveredBelow;
         }
 
         long peek() {
-            if (!returned.isEmpty()) {
-                return returned.first();
+            if (!requeued.isEmpty()) {
+                return requeued.first();
             }
-            long n = lane.nextLive(next);
-            return n < lane.tail() ? n : NONE;
+            long n = level.nextLive(next);
+            return n < level.tail() ? n : NONE;
         }
     }
 
@@ -65,45 +65,45 @@ final class ReadyMessages {
     }
 
     /// At the beginning of a leadership nothing is in hand, and what is there is not new.
-    void takenOver() {
-        for (int number : state.laneNumbers()) {
-            begin(number, true);
+    void onTakenOver() {
+        for (int priority : state.priorities()) {
+            createCursor(priority, true);
         }
     }
 
-    private Cursor begin(int number, boolean old) {
-        Lane lane = state.laneOf(Sequences.of(number, 0));
-        Cursor cursor = new Cursor(number, lane, old ? Math.min(lane.reserved(), lane.tail()) : 0);
-        cursors.put(number, cursor);
-        if (old) {
-            cursor.next = lane.floor();
-            cursor.knownTail = lane.tail();
-            cursor.offeredTail = offeredBefore(lane);
-            count += lane.live();
-            bytes += lane.bytes();
+    private Cursor createCursor(int priority, boolean takenOver) {
+        PriorityLevel level = state.levelOf(MessageSequence.of(priority, 0));
+        Cursor cursor = new Cursor(priority, level, takenOver ? Math.min(level.reserved(), level.tail()) : 0);
+        cursors.put(priority, cursor);
+        if (takenOver) {
+            cursor.next = level.floor();
+            cursor.knownTail = level.tail();
+            cursor.offeredTail = initialOfferedTail(level);
+            count += level.live();
+            bytes += level.bytes();
         } else {
-            count += noteNew(cursor);
+            count += countNew(cursor);
         }
         return cursor;
     }
 
     /// Most often all of it: then no more than the newest message is looked at.
-    private long offeredBefore(Lane lane) {
-        return lane.live() == 0 || lane.entry(lane.tail() - 1).timeMs() < sinceMs
-                ? lane.tail()
-                : lane.firstSince(sinceMs);
+    private long initialOfferedTail(PriorityLevel level) {
+        return level.live() == 0 || level.entry(level.tail() - 1).timeMs() < sinceMs
+                ? level.tail()
+                : level.firstSince(sinceMs);
     }
 
-    private long noteNew(Cursor cursor) {
-        long from = Math.max(cursor.knownTail, cursor.lane.floor());
+    private long countNew(Cursor cursor) {
+        long from = Math.max(cursor.knownTail, cursor.level.floor());
         long found = 0;
-        for (long n = cursor.lane.nextLive(from);
-                n < cursor.lane.tail();
-                n = cursor.lane.nextLive(n + 1)) {
+        for (long n = cursor.level.nextLive(from);
+                n < cursor.level.tail();
+                n = cursor.level.nextLive(n + 1)) {
             found++;
-            bytes += cursor.lane.bodyBytes(n);
+            bytes += cursor.level.bodyBytes(n);
         }
-        cursor.knownTail = cursor.lane.tail();
+        cursor.knownTail = cursor.level.tail();
         return found;
     }
 
@@ -112,12 +112,12 @@ final class ReadyMessages {
     /// @return how many messages are new
     long refresh() {
         long before = count;
-        for (int number : state.laneNumbers()) {
-            Cursor cursor = cursors.get(number);
+        for (int priority : state.priorities()) {
+            Cursor cursor = cursors.get(priority);
             if (cursor == null) {
-                begin(number, false);
-            } else if (cursor.knownTail < cursor.lane.tail()) {
-                count += noteNew(cursor);
+                createCursor(priority, false);
+            } else if (cursor.knownTail < cursor.level.tail()) {
+                count += countNew(cursor);
             }
         }
         return count - before;
@@ -137,7 +137,7 @@ final class ReadyMessages {
         for (Cursor cursor : cursors.values()) {
             long n = cursor.peek();
             if (n != NONE) {
-                return Sequences.of(cursor.number, n);
+                return MessageSequence.of(cursor.priority, n);
             }
         }
         return NONE;
@@ -149,17 +149,17 @@ final class ReadyMessages {
         for (Cursor cursor : cursors.values()) {
             long n = cursor.peek();
             if (n != NONE) {
-                heads.add(Sequences.of(cursor.number, n));
+                heads.add(MessageSequence.of(cursor.priority, n));
             }
         }
         return heads;
     }
 
     /// The next message of that lane, or [#NONE].
-    long headOf(int lane) {
-        Cursor cursor = cursors.get(lane);
+    long headOf(int level) {
+        Cursor cursor = cursors.get(level);
         long n = cursor == null ? NONE : cursor.peek();
-        return n == NONE ? NONE : Sequences.of(lane, n);
+        return n == NONE ? NONE : MessageSequence.of(level, n);
     }
 
     /// The oldest message of the least urgent lane, the first to be dropped; or [#NONE].
@@ -167,7 +167,7 @@ final class ReadyMessages {
         for (Cursor cursor : cursors.descendingMap().values()) {
             long n = cursor.peek();
             if (n != NONE) {
-                return Sequences.of(cursor.number, n);
+                return MessageSequence.of(cursor.priority, n);
             }
         }
         return NONE;
@@ -178,23 +178,23 @@ final class ReadyMessages {
         List<Long> found = new ArrayList<>();
         long sum = 0;
         for (Cursor cursor : cursors.values()) {
-            for (long n = cursor.returned.next(0);
+            for (long n = cursor.requeued.next(0);
                     n != NumberRanges.NONE;
-                    n = cursor.returned.next(n + 1)) {
+                    n = cursor.requeued.next(n + 1)) {
                 if (found.size() == max || sum >= maxBytes) {
                     return found;
                 }
-                found.add(Sequences.of(cursor.number, n));
-                sum += cursor.lane.bodyBytes(n);
+                found.add(MessageSequence.of(cursor.priority, n));
+                sum += cursor.level.bodyBytes(n);
             }
-            for (long n = cursor.lane.nextLive(cursor.next);
-                    n < cursor.lane.tail();
-                    n = cursor.lane.nextLive(n + 1)) {
+            for (long n = cursor.level.nextLive(cursor.next);
+                    n < cursor.level.tail();
+                    n = cursor.level.nextLive(n + 1)) {
                 if (found.size() == max || sum >= maxBytes) {
                     return found;
                 }
-                found.add(Sequences.of(cursor.number, n));
-                sum += cursor.lane.bodyBytes(n);
+                found.add(MessageSequence.of(cursor.priority, n));
+                sum += cursor.level.bodyBytes(n);
             }
         }
         return found;
@@ -203,81 +203,81 @@ final class ReadyMessages {
     /// Takes a message that [#peek], [#heads] or [#oldest] gave.
     void take(long sequence) {
         Cursor cursor = cursorOf(sequence);
-        long n = Sequences.number(sequence);
-        if (cursor.returned.isEmpty() || !cursor.returned.remove(n)) {
+        long n = MessageSequence.number(sequence);
+        if (cursor.requeued.isEmpty() || !cursor.requeued.remove(n)) {
             cursor.next = n + 1;
         }
         count--;
-        bytes -= cursor.lane.bodyBytes(n);
+        bytes -= cursor.level.bodyBytes(n);
     }
 
     /// Takes a message that an earlier leader has delivered, wherever it stands; false if it is not ready, or no such message. What it leaves in front of it may have been
     /// delivered as well.
     boolean takeDelivered(long sequence) {
-        int lane = Sequences.lane(sequence);
-        Cursor cursor = cursors.get(lane);
-        long n = Sequences.number(sequence);
-        if (cursor == null || cursor.lane.nextLive(n) != n) {
+        int level = MessageSequence.priority(sequence);
+        Cursor cursor = cursors.get(level);
+        long n = MessageSequence.number(sequence);
+        if (cursor == null || cursor.level.nextLive(n) != n) {
             return false;
         }
         if (n < cursor.next) {
-            if (!cursor.returned.remove(n)) {
+            if (!cursor.requeued.remove(n)) {
                 return false;
             }
-        } else if (n >= cursor.deliveredBefore) {
+        } else if (n >= cursor.redeliveredBelow) {
             return false;
         } else {
-            for (long before = cursor.lane.nextLive(cursor.next);
+            for (long before = cursor.level.nextLive(cursor.next);
                     before < n;
-                    before = cursor.lane.nextLive(before + 1)) {
-                cursor.returned.add(before);
+                    before = cursor.level.nextLive(before + 1)) {
+                cursor.requeued.add(before);
             }
             cursor.next = n + 1;
         }
         count--;
-        bytes -= cursor.lane.bodyBytes(n);
+        bytes -= cursor.level.bodyBytes(n);
         return true;
     }
 
     /// Puts a message that was taken back to its place.
-    void giveBack(long sequence) {
+    void requeue(long sequence) {
         Cursor cursor = cursorOf(sequence);
-        long n = Sequences.number(sequence);
-        if (cursor.returned.add(n)) {
+        long n = MessageSequence.number(sequence);
+        if (cursor.requeued.add(n)) {
             count++;
-            bytes += cursor.lane.bodyBytes(n);
+            bytes += cursor.level.bodyBytes(n);
         }
     }
 
     /// Whether it may have been delivered before.
-    boolean redelivered(long sequence) {
+    boolean isRedelivered(long sequence) {
         Cursor cursor = cursorOf(sequence);
-        long n = Sequences.number(sequence);
-        return n < cursor.deliveredBefore
-                || !cursor.returned.isEmpty() && cursor.returned.contains(n);
+        long n = MessageSequence.number(sequence);
+        return n < cursor.redeliveredBelow
+                || !cursor.requeued.isEmpty() && cursor.requeued.contains(n);
     }
 
     /// Whether consumers had a chance to take it.
-    boolean offered(long sequence) {
-        return Sequences.number(sequence) < cursorOf(sequence).offeredTail;
+    boolean wasOffered(long sequence) {
+        return MessageSequence.number(sequence) < cursorOf(sequence).offeredTail;
     }
 
     /// Consumers had a chance to take everything that is known.
-    void offeredAll() {
+    void markAllOffered() {
         for (Cursor cursor : cursors.values()) {
             cursor.offeredTail = cursor.knownTail;
         }
     }
 
     private Cursor cursorOf(long sequence) {
-        int lane = Sequences.lane(sequence);
-        Cursor cursor = latest;
-        if (cursor == null || cursor.number != lane) {
-            cursor = cursors.get(lane);
+        int level = MessageSequence.priority(sequence);
+        Cursor cursor = lastCursor;
+        if (cursor == null || cursor.priority != level) {
+            cursor = cursors.get(level);
             if (cursor == null) {
-                cursor = begin(lane, false);
+                cursor = createCursor(level, false);
             }
-            latest = cursor;
+            lastCursor = cursor;
         }
         return cursor;
     }

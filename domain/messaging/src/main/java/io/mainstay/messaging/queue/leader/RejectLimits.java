@@ -18,11 +18,11 @@ record RejectLimits(long length, long bytes) {
     }
 
     /// Whether publishers may be waiting for room.
-    boolean any() {
+    boolean isLimited() {
         return length >= 0 || bytes >= 0;
     }
 
-    boolean areThoseOf(QueueState state) {
+    boolean matches(QueueState state) {
         return state.rejectLength() == length && state.rejectBytes() == bytes;
     }
 }

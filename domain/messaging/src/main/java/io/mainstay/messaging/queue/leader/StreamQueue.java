@@ -10,10 +10,10 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.command.QueueCommand;
-import io.mainstay.messaging.queue.state.Entry;
-import io.mainstay.messaging.queue.state.Lane;
+import io.mainstay.messaging.queue.state.QueueEntry;
+import io.mainstay.messaging.queue.state.PriorityLevel;
 import io.mainstay.messaging.queue.state.QueueState;
-import io.mainstay.messaging.queue.state.Refused;
+import io.mainstay.messaging.queue.state.RejectedMessage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,284 +28,284 @@ import java.util.function.Consumer;
 ///
 /// A message's offset is its number in the only lane, so it is the same on every member and after every restart. Readers share nothing but the disk: each has
 /// its own place, and an acknowledgement gives room for the next delivery and is not logged.
-class StreamQueue extends LedQueue {
+class StreamQueue extends AbstractLeaderQueue {
 
     /// Deliveries in one turn: other queues have theirs.
-    private static final int DELIVERIES_PER_TURN = 1_000;
+    private static final int MAX_DELIVERIES_PER_ITERATION = 1_000;
 
     /// Deliveries to one reader in one turn: other readers have theirs.
-    private static final int DELIVERIES_TO_READER = 100;
+    private static final int MAX_DELIVERIES_PER_READER = 100;
 
     /// Reads of one stream that are under way: the threads that do them are there for all queues.
-    private static final int MAX_READS = 2;
+    private static final int MAX_CONCURRENT_READS = 2;
 
     /// Body bytes that are read ahead, about, for all readers together; but for each at least, and at most, so many.
-    private static final long AHEAD_BYTES = 16 << 20;
+    private static final long READ_AHEAD_BYTES = 16 << 20;
 
-    private static final long LEAST_AHEAD_BYTES = 64 << 10;
-    private static final long MOST_AHEAD_BYTES = 1 << 20;
+    private static final long MIN_READ_AHEAD_BYTES = 64 << 10;
+    private static final long MAX_READ_AHEAD_BYTES = 1 << 20;
 
-    private static final long RETENTION_EVERY_MS = 1_000;
+    private static final long RETENTION_INTERVAL_MS = 1_000;
 
     private @Nullable QueueState state;
-    private final Map<Holder, StreamReader> readers = new LinkedHashMap<>();
+    private final Map<DeliveryOwner, StreamReader> readers = new LinkedHashMap<>();
 
     /// The readers for which something may be done, in the order in which they are served. The others wait for an acknowledgement, for room at their
     /// connection, for a read or for a message.
-    private final ArrayDeque<StreamReader> turns = new ArrayDeque<>();
+    private final ArrayDeque<StreamReader> runQueue = new ArrayDeque<>();
 
-    private int reads;
+    private int activeReads;
     private final ArrayDeque<Runnable> waitingReads = new ArrayDeque<>();
-    private long retainedAtMs;
+    private long lastRetentionMs;
     private long knownTail;
     private long published;
     private long delivered;
     private long acked;
 
-    StreamQueue(Dispatcher dispatcher, QueueView view) {
+    StreamQueue(QueueDispatcher dispatcher, QueueView view) {
         super(dispatcher, view);
     }
 
     @Override
-    void opened(QueueState opened) {
+    void onOpened(QueueState opened) {
         if (state != opened) {
             state = opened;
-            readers.values().forEach(this::serve);
+            readers.values().forEach(this::markRunnable);
         }
     }
 
     @Override
-    void takenOver(QueueState held) {
-        super.takenOver(held);
-        Lane lane = lane();
-        knownTail = lane == null ? 0 : lane.tail();
+    void onTakenOver(QueueState current) {
+        super.onTakenOver(current);
+        PriorityLevel level = level();
+        knownTail = level == null ? 0 : level.tail();
     }
 
     @Override
-    void applied() {
-        Lane lane = lane();
-        if (lane != null && lane.tail() > knownTail) {
-            readers.values().forEach(this::serve);
-            published += lane.tail() - knownTail;
-            knownTail = lane.tail();
+    void onApplied() {
+        PriorityLevel level = level();
+        if (level != null && level.tail() > knownTail) {
+            readers.values().forEach(this::markRunnable);
+            published += level.tail() - knownTail;
+            knownTail = level.tail();
         }
     }
 
     /// Nothing is known of what it holds.
-    void closed() {
+    void clearState() {
         state = null;
     }
 
     /// What it holds; `null` as long as nothing came, and when it has ended.
-    @Nullable Lane lane() {
-        QueueState held = state;
-        return held == null ? null : held.lane(0);
+    @Nullable PriorityLevel level() {
+        QueueState current = state;
+        return current == null ? null : current.level(0);
     }
 
     // --- delivering ------------------------------------------------------------------------------
 
     @Override
     boolean deliver() {
-        Lane lane = lane();
-        if (lane == null) {
+        PriorityLevel level = level();
+        if (level == null) {
             return false;
         }
-        int left = DELIVERIES_PER_TURN;
-        for (int i = turns.size(); i > 0 && left > 0; i--) {
-            StreamReader reader = turns.remove();
-            reader.inTurns = false;
-            int most = Math.min(left, DELIVERIES_TO_READER);
-            int given = reader.deliver(lane, most);
-            if (given > 0) {
-                dispatcher.hasEvents(reader.consumer.outlet);
+        int left = MAX_DELIVERIES_PER_ITERATION;
+        for (int i = runQueue.size(); i > 0 && left > 0; i--) {
+            StreamReader reader = runQueue.remove();
+            reader.runnable = false;
+            int max = Math.min(left, MAX_DELIVERIES_PER_READER);
+            int count = reader.deliver(level, max);
+            if (count > 0) {
+                dispatcher.markForFlush(reader.consumer.outbox);
             }
-            if (given == most) {
-                serve(reader);
+            if (count == max) {
+                markRunnable(reader);
             }
-            delivered += given;
-            left -= given;
+            delivered += count;
+            left -= count;
         }
-        retain(lane);
-        return !turns.isEmpty();
+        applyRetention(level);
+        return !runQueue.isEmpty();
     }
 
     /// Something may be done for that reader.
-    void serve(StreamReader reader) {
-        if (!reader.inTurns && readers.containsKey(reader.consumer)) {
-            reader.inTurns = true;
-            turns.add(reader);
+    void markRunnable(StreamReader reader) {
+        if (!reader.runnable && readers.containsKey(reader.consumer)) {
+            reader.runnable = true;
+            runQueue.add(reader);
         }
     }
 
     /// How much is read ahead for one reader.
-    long aheadBytes() {
+    long readAheadBytes() {
         return Math.clamp(
-                AHEAD_BYTES / Math.max(1, readers.size()), LEAST_AHEAD_BYTES, MOST_AHEAD_BYTES);
+                READ_AHEAD_BYTES / Math.max(1, readers.size()), MIN_READ_AHEAD_BYTES, MAX_READ_AHEAD_BYTES);
     }
 
     /// Runs work on a reader thread when it is its turn; it ends with [#readDone].
-    void read(Runnable work) {
-        if (reads < MAX_READS) {
-            reads++;
-            dispatcher.bodies().read(work);
+    void scheduleRead(Runnable work) {
+        if (activeReads < MAX_CONCURRENT_READS) {
+            activeReads++;
+            dispatcher.messageLoader().executeRead(work);
         } else {
             waitingReads.add(work);
         }
     }
 
-    void readDone() {
+    void onReadCompleted() {
         Runnable next = waitingReads.poll();
         if (next == null) {
-            reads--;
+            activeReads--;
         } else {
-            dispatcher.bodies().read(next);
+            dispatcher.messageLoader().executeRead(next);
         }
     }
 
     // --- retention -------------------------------------------------------------------------------
 
     /// Lets go what is too old, and what is too much but for the newest message.
-    void retain(Lane lane) {
-        if (lane.live() == 0) {
+    void applyRetention(PriorityLevel level) {
+        if (level.live() == 0) {
             return;
         }
         QueueSettings settings = view.settings();
         long now = dispatcher.nowMs();
-        boolean tooMuch =
-                settings.maxBytes() >= 0 && lane.bytes() > settings.maxBytes() && lane.live() > 1;
+        boolean overSizeLimit =
+                settings.maxBytes() >= 0 && level.bytes() > settings.maxBytes() && level.live() > 1;
         long expiresMs =
                 settings.maxAgeMs() < 0
                         ? Long.MAX_VALUE
-                        : lane.entry(lane.floor()).timeMs() + settings.maxAgeMs();
-        long dueMs = tooMuch ? now : expiresMs;
+                        : level.entry(level.floor()).timeMs() + settings.maxAgeMs();
+        long dueMs = overSizeLimit ? now : expiresMs;
         if (dueMs == Long.MAX_VALUE) {
             return;
         }
-        dueMs = Math.max(dueMs, retainedAtMs + RETENTION_EVERY_MS);
+        dueMs = Math.max(dueMs, lastRetentionMs + RETENTION_INTERVAL_MS);
         if (dueMs > now) {
             dispatcher.wake(this, dueMs);
             return;
         }
-        long upTo = lane.floor();
-        if (tooMuch) {
-            upTo = Math.min(lane.firstWithin(settings.maxBytes()), lane.tail() - 1);
+        long upTo = level.floor();
+        if (overSizeLimit) {
+            upTo = Math.min(level.firstWithin(settings.maxBytes()), level.tail() - 1);
         }
         if (expiresMs <= now) {
-            upTo = Math.max(upTo, lane.firstSince(now - settings.maxAgeMs() + 1));
+            upTo = Math.max(upTo, level.firstSince(now - settings.maxAgeMs() + 1));
         }
-        retainedAtMs = now;
-        dispatcher.log(new QueueCommand.Truncate(view.id(), upTo));
-        dispatcher.wake(this, now + RETENTION_EVERY_MS);
+        lastRetentionMs = now;
+        dispatcher.enqueueCommand(new QueueCommand.Truncate(view.id(), upTo));
+        dispatcher.wake(this, now + RETENTION_INTERVAL_MS);
     }
 
     /// The turn that follows looks at what is to go.
     @Override
-    void woken() {}
+    void onWakeUp() {}
 
     // --- what clients ask ------------------------------------------------------------------------
 
     /// A stream does not expire.
     @Override
-    void used() {}
+    void markUsed() {}
 
     /// A stream takes everything.
     @Override
-    void refused(Refused message) {}
+    void onPublishRejected(RejectedMessage message) {}
 
     /// Nobody has it for himself.
     @Override
-    TopologyOutcome.@Nullable Refused add(Consuming consumer) {
+    TopologyOutcome.@Nullable Rejected addConsumer(QueueConsumerState consumer) {
         addReader(consumer);
         return null;
     }
 
     /// One that is over has nothing here: what it had in hand was its own copy.
     @Override
-    TopologyOutcome.@Nullable Refused goOn(Consuming consumer, Before before) {
-        Consuming was = before.consuming();
-        if (was != null) {
-            remove(was, () -> {});
+    TopologyOutcome.@Nullable Rejected resumeConsumer(QueueConsumerState consumer, ResumeState resume) {
+        QueueConsumerState previous = resume.previousState();
+        if (previous != null) {
+            removeConsumer(previous, () -> {});
         }
-        if (!before.over()) {
+        if (!resume.cancelled()) {
             addReader(consumer);
-            keep(consumer, before.inHand(), null);
+            restoreUnacked(consumer, resume.unacked(), null);
         }
         return null;
     }
 
     @Override
-    void keep(Holder holder, long[] ranges, @Nullable Holder was) {
-        StreamReader reader = readers.get(holder);
+    void restoreUnacked(DeliveryOwner owner, long[] ranges, @Nullable DeliveryOwner previous) {
+        StreamReader reader = readers.get(owner);
         if (reader != null) {
-            reader.keep(ranges);
+            reader.restoreUnacked(ranges);
         }
     }
 
-    private void addReader(Consuming consumer) {
+    private void addReader(QueueConsumerState consumer) {
         StreamReader reader =
-                new StreamReader(dispatcher, this, consumer, begin(consumer.spec.offset()));
+                new StreamReader(dispatcher, this, consumer, startOffset(consumer.spec.offset()));
         readers.put(consumer, reader);
-        serve(reader);
-        know(consumer.outlet);
-        consumer.subscribed(consumer.nextOffset);
-        dispatcher.hasEvents(consumer.outlet);
+        markRunnable(reader);
+        attachSession(consumer.outbox);
+        consumer.notifySubscribed(consumer.nextOffset);
+        dispatcher.markForFlush(consumer.outbox);
     }
 
     /// A time to come means what comes next; an offset that is not there yet is waited for.
-    private long begin(StreamOffset offset) {
-        Lane lane = lane();
-        if (lane == null) {
+    private long startOffset(StreamOffset offset) {
+        PriorityLevel level = level();
+        if (level == null) {
             return offset instanceof StreamOffset.At(long number) ? Math.max(0, number) : 0;
         }
         return switch (offset) {
-            case StreamOffset.First _ -> lane.floor();
-            case StreamOffset.Last _ -> Math.max(lane.floor(), lane.tail() - 1);
-            case StreamOffset.Next _ -> lane.tail();
-            case StreamOffset.At(long number) -> Math.max(number, lane.floor());
-            case StreamOffset.Since(long timeMs) -> lane.firstSince(timeMs);
+            case StreamOffset.First _ -> level.floor();
+            case StreamOffset.Last _ -> Math.max(level.floor(), level.tail() - 1);
+            case StreamOffset.Next _ -> level.tail();
+            case StreamOffset.At(long number) -> Math.max(number, level.floor());
+            case StreamOffset.Since(long timeMs) -> level.firstSince(timeMs);
         };
     }
 
     @Override
-    boolean remove(Consuming consumer, Runnable gone) {
+    boolean removeConsumer(QueueConsumerState consumer, Runnable onDeleted) {
         StreamReader reader = readers.remove(consumer);
         if (reader != null) {
-            turns.remove(reader);
+            runQueue.remove(reader);
         }
         return true;
     }
 
     @Override
-    void windowOpened(Consuming consumer) {
+    void onWindowOpened(QueueConsumerState consumer) {
         StreamReader reader = readers.get(consumer);
         if (reader != null) {
-            serve(reader);
+            markRunnable(reader);
         }
     }
 
     @Override
-    void get(Getting getting, boolean autoAck, Consumer<GetOutcome> done) {
-        GetOutcome refused =
+    void get(BasicGetOwner getOwner, boolean autoAck, Consumer<GetOutcome> done) {
+        GetOutcome rejected =
                 new GetOutcome.Failed(
                         Reason.PRECONDITION_FAILED,
-                        "basic.get not supported by stream queues " + shown());
-        getting.outlet.add(() -> done.accept(refused));
-        dispatcher.hasEvents(getting.outlet);
+                        "basic.get not supported by stream queues " + displayName());
+        getOwner.outbox.add(() -> done.accept(rejected));
+        dispatcher.markForFlush(getOwner.outbox);
     }
 
     /// However it ends, the delivery makes room for the next one.
     @Override
-    void settle(Holder holder, long first, long last, Settlement settlement) {
-        StreamReader reader = readers.get(holder);
+    void settle(DeliveryOwner owner, long first, long last, Settlement settlement) {
+        StreamReader reader = readers.get(owner);
         if (reader != null) {
             acked += reader.settle(first, last);
-            serve(reader);
+            markRunnable(reader);
         }
     }
 
     @Override
-    void settle(Holder holder, long sequence, Settlement settlement) {
-        settle(holder, sequence, sequence, settlement);
+    void settle(DeliveryOwner owner, long sequence, Settlement settlement) {
+        settle(owner, sequence, sequence, settlement);
     }
 
     @Override
@@ -314,68 +314,68 @@ class StreamQueue extends LedQueue {
     }
 
     @Override
-    boolean takeInHand(Holder holder, long sequence) {
+    boolean takeForTransaction(DeliveryOwner owner, long sequence) {
         return false;
     }
 
     @Override
-    void committed(long sequence) {}
+    void onTransactionCommitted(long sequence) {}
 
     @Override
-    void giveInHandBack(long sequence) {}
+    void onTransactionFailed(long sequence) {}
 
     /// The oldest.
     @Override
-    List<Peek.Upcoming> peek(int max, long maxBytes) {
-        List<Peek.Upcoming> oldest = new ArrayList<>();
-        Lane lane = lane();
+    List<QueuePeek.PeekedEntry> peek(int max, long maxBytes) {
+        List<QueuePeek.PeekedEntry> oldest = new ArrayList<>();
+        PriorityLevel level = level();
         long bytes = 0;
-        for (long number = lane == null ? 0 : lane.floor();
-                lane != null && number < lane.tail() && oldest.size() < max && bytes < maxBytes;
+        for (long number = level == null ? 0 : level.floor();
+                level != null && number < level.tail() && oldest.size() < max && bytes < maxBytes;
                 number++) {
-            Entry entry = lane.entry(number);
+            QueueEntry entry = level.entry(number);
             bytes += entry.bodyBytes();
-            oldest.add(new Peek.Upcoming(number, false, 0, entry));
+            oldest.add(new QueuePeek.PeekedEntry(number, false, 0, entry));
         }
         return oldest;
     }
 
     @Override
     CountOutcome purge() {
-        return new CountOutcome.Refused(
+        return new CountOutcome.Rejected(
                 Reason.PRECONDITION_FAILED,
-                "queue.purge not supported by stream queues " + shown());
+                "queue.purge not supported by stream queues " + displayName());
     }
 
     /// A stream is deleted whoever reads and whatever it holds.
     @Override
-    String objection(boolean ifUnused, boolean ifEmpty) {
+    String deleteBlocker(boolean ifUnused, boolean ifEmpty) {
         return "";
     }
 
     @Override
-    void close(Outlet outlet, Countdown left) {
+    void closeSession(SessionOutbox outbox, CompletionCountdown left) {
         for (StreamReader reader : List.copyOf(readers.values())) {
-            if (reader.consumer.outlet == outlet) {
-                remove(reader.consumer, () -> {});
+            if (reader.consumer.outbox == outbox) {
+                removeConsumer(reader.consumer, () -> {});
             }
         }
     }
 
     @Override
-    void end(TopologyOutcome.Refused why) {
+    void shutDown(TopologyOutcome.Rejected rejection) {
         for (StreamReader reader : readers.values()) {
-            reader.consumer.cancelled(why.message(), why.reason() == Reason.INACCESSIBLE);
-            dispatcher.hasEvents(reader.consumer.outlet);
+            reader.consumer.notifyCancelled(rejection.message(), rejection.reason() == Reason.INACCESSIBLE);
+            dispatcher.markForFlush(reader.consumer.outbox);
         }
-        turns.clear();
+        runQueue.clear();
         readers.clear();
         waitingReads.clear();
         state = null;
-        forgetSessions();
+        detachAllSessions();
     }
 
-    boolean isRead() {
+    boolean hasReaders() {
         return !readers.isEmpty();
     }
 
@@ -386,18 +386,18 @@ class StreamQueue extends LedQueue {
 
     @Override
     QueueStats stats() {
-        Lane lane = lane();
-        QueueState held = state;
+        PriorityLevel level = level();
+        QueueState current = state;
         return new QueueStats(
-                lane == null ? 0 : lane.live(),
+                level == null ? 0 : level.live(),
                 0,
-                lane == null ? 0 : lane.bytes(),
+                level == null ? 0 : level.bytes(),
                 readers.size(),
-                lane == null ? 0 : lane.tail(),
+                level == null ? 0 : level.tail(),
                 published,
                 delivered,
                 acked,
                 0,
-                held == null ? 0 : duplicates(held));
+                current == null ? 0 : duplicates(current));
     }
 }

@@ -5,7 +5,7 @@ import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.queue.leader.LocalSession;
+import io.mainstay.messaging.queue.leader.LocalQueueSession;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ final class ServedConsumer implements DeliveryListener {
 
     private final ServedSession session;
     private final long number;
-    private final FarWindow window = new FarWindow();
+    private final RemoteDeliveryWindow window = new RemoteDeliveryWindow();
     private @Nullable QueueConsumer consumer;
 
     ServedConsumer(ServedSession session, long number) {
@@ -22,58 +22,58 @@ final class ServedConsumer implements DeliveryListener {
         this.number = number;
     }
 
-    void begin(QueueConsumer begun) {
-        consumer = begun;
+    void attach(QueueConsumer local) {
+        consumer = local;
     }
 
     QueueConsumer consumer() {
         return Check.present(consumer, "consumer %d has begun", number);
     }
 
-    FarWindow window() {
+    RemoteDeliveryWindow window() {
         return window;
     }
 
     /// The far node told its client of so much.
-    void passed(long bytes) {
-        if (window.passed(bytes)) {
-            consumer().windowOpened();
+    void onCredit(long bytes) {
+        if (window.addCredit(bytes)) {
+            consumer().onWindowOpened();
         }
     }
 
     @Override
-    public void subscribed(QueueConsumer told) {
-        session.tell(new Tell.Subscribed(number, LocalSession.place(told)));
+    public void onSubscribed(QueueConsumer source) {
+        session.respond(new SessionResponse.Subscribed(number, LocalQueueSession.resumePoint(source)));
     }
 
     @Override
-    public void refused(QueueConsumer told, Reason reason, String message) {
-        session.ended(number);
-        session.tell(new Tell.NotSubscribed(number, reason, message));
+    public void onRejected(QueueConsumer source, Reason reason, String message) {
+        session.removeConsumer(number);
+        session.respond(new SessionResponse.NotSubscribed(number, reason, message));
     }
 
     @Override
-    public void delivered(QueueConsumer told, Delivery delivery) {
-        session.tell(new Tell.Delivered(number, delivery));
+    public void onDelivery(QueueConsumer source, Delivery delivery) {
+        session.respond(new SessionResponse.Delivered(number, delivery));
     }
 
     @Override
-    public void deliveredAll() {
+    public void onDeliveryBatchEnd() {
         // What is told in a turn goes together.
     }
 
     @Override
-    public void cancelled(QueueConsumer told, String why) {
-        session.ended(number);
-        session.tell(new Tell.Ended(number, why));
+    public void onCancelled(QueueConsumer source, String reason) {
+        session.removeConsumer(number);
+        session.respond(new SessionResponse.Cancelled(number, reason));
     }
 
     /// The whole session hears of that.
     @Override
-    public void away(QueueConsumer told, String why) {}
+    public void onQueueUnavailable(QueueConsumer source, String reason) {}
 
     @Override
-    public void timedOut(QueueConsumer told, long sequence, long timeoutMs) {
-        session.tell(new Tell.TimedOut(number, sequence, timeoutMs));
+    public void onAckTimeout(QueueConsumer source, long sequence, long timeoutMs) {
+        session.respond(new SessionResponse.TimedOut(number, sequence, timeoutMs));
     }
 }

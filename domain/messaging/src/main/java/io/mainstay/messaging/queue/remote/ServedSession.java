@@ -15,11 +15,11 @@ import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
-import io.mainstay.messaging.queue.ingress.Ingress.TargetedMessage;
-import io.mainstay.messaging.queue.leader.Before;
+import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
+import io.mainstay.messaging.queue.leader.ResumeState;
 import io.mainstay.messaging.queue.leader.CommitResult;
 import io.mainstay.messaging.queue.leader.LeaderSession;
-import io.mainstay.messaging.queue.leader.LocalSession;
+import io.mainstay.messaging.queue.leader.LocalQueueSession;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,67 +36,67 @@ import java.util.function.Consumer;
 /// A session of another node with the queues of one raft group, at the leader. On one executor, which stands for the event loop of the far connection.
 final class ServedSession {
 
-    private static final int USUAL_BYTES = 4 << 10;
+    private static final int INITIAL_BUFFER_BYTES = 4 << 10;
 
-    private final ServedSessions.Doors doors;
+    private final ServedSessionManager.Backend backend;
     private final int group;
     private final Executor executor;
-    private final Postponed postponed;
-    private final Consumer<ByteBuffer> tells;
-    private final Runnable closed;
+    private final DeferredTasks deferredTasks;
+    private final Consumer<ByteBuffer> responseSink;
+    private final Runnable onClosed;
     private final Map<Long, ServedConsumer> consumers = new HashMap<>();
 
     /// Messages that came before this node knew their queue, and those behind them.
-    private final Queue<Ask.Propose> early = new ArrayDeque<>();
+    private final Queue<SessionRequest.Propose> deferredProposals = new ArrayDeque<>();
 
     /// Made when it is asked something else than to write to the log.
-    private @Nullable LocalSession session;
+    private @Nullable LocalQueueSession session;
 
     /// The other node has ended it, or it goes on elsewhere.
-    private boolean over;
+    private boolean ended;
 
     /// In whose place this one comes, until all is said that was there before.
-    private @Nullable ServedSession before;
+    private @Nullable ServedSession previous;
 
     /// What is told with this turn.
-    private SessionWriter out = new SessionWriter(USUAL_BYTES);
+    private SessionFieldWriter out = new SessionFieldWriter(INITIAL_BUFFER_BYTES);
 
     /// @param before a session of the same node that this one follows, or `null`
     /// @param postponed on the same executor
     /// @param tells gets what is for the other node
     /// @param closed runs when the other node ends the session
     ServedSession(
-            ServedSessions.Doors doors,
+            ServedSessionManager.Backend backend,
             int group,
-            @Nullable ServedSession before,
+            @Nullable ServedSession previous,
             Executor executor,
-            Postponed postponed,
-            Consumer<ByteBuffer> tells,
-            Runnable closed) {
-        this.doors = doors;
+            DeferredTasks deferredTasks,
+            Consumer<ByteBuffer> responseSink,
+            Runnable onClosed) {
+        this.backend = backend;
         this.group = group;
-        this.before = before;
+        this.previous = previous;
         this.executor = executor;
-        this.postponed = postponed;
-        this.tells = tells;
-        this.closed = closed;
+        this.deferredTasks = deferredTasks;
+        this.responseSink = responseSink;
+        this.onClosed = onClosed;
     }
 
     int group() {
         return group;
     }
 
-    private LocalSession session() {
-        LocalSession known = session;
+    private LocalQueueSession session() {
+        LocalQueueSession known = session;
         if (known == null) {
-            known = doors.leader(group, this::turn);
+            known = backend.openLocalSession(group, this::executeAndFlush);
             session = known;
         }
         return known;
     }
 
     /// Runs what the leader has for the far connection, and sends it off together.
-    private void turn(Runnable work) {
+    private void executeAndFlush(Runnable work) {
         executor.execute(
                 () -> {
                     work.run();
@@ -104,54 +104,54 @@ final class ServedSession {
                 });
     }
 
-    void tell(Tell tell) {
-        TellCodec.encode(out, tell);
+    void respond(SessionResponse response) {
+        SessionResponseCodec.encode(out, response);
     }
 
     private void flush() {
         if (out.bytesWritten() > 0) {
-            ByteBuffer told = out.finish();
-            out = new SessionWriter(USUAL_BYTES);
-            tells.accept(told);
+            ByteBuffer responses = out.finish();
+            out = new SessionFieldWriter(INITIAL_BUFFER_BYTES);
+            responseSink.accept(responses);
         }
     }
 
-    void asked(Ask ask) {
-        switch (ask) {
-            case Ask.Open open -> throw new Check.InvariantViolation("opened twice");
-            case Ask.Leads _, Ask.AllReady _ ->
-                    throw new Check.InvariantViolation("a session is asked " + ask);
-            case Ask.Consume consume -> consume(consume);
-            case Ask.Hold(long id, long[] ranges) -> {
-                QueueView queue = doors.queue(id);
+    void handle(SessionRequest request) {
+        switch (request) {
+            case SessionRequest.Open open -> throw new Check.InvariantViolation("opened twice");
+            case SessionRequest.LeaderElected _, SessionRequest.AllReady _ ->
+                    throw new Check.InvariantViolation("a session is asked " + request);
+            case SessionRequest.Consume consume -> consume(consume);
+            case SessionRequest.RestoreUnacked(long id, long[] ranges) -> {
+                QueueView queue = backend.queue(id);
                 if (queue != null) {
-                    session().keep(queue, ranges, before == null ? null : before.latest());
+                    session().restoreUnacked(queue, ranges, previous == null ? null : previous.latestLocalSession());
                 }
             }
-            case Ask.Ready _ -> ready();
-            case Ask.Settle settle -> {
+            case SessionRequest.Ready _ -> onReady();
+            case SessionRequest.Settle settle -> {
                 ServedConsumer consumer = consumers.get(settle.consumer());
                 if (consumer != null) {
                     consumer.consumer().settle(settle.ranges(), settle.settlement());
                 }
             }
-            case Ask.Passed(long number, long bytes) -> {
+            case SessionRequest.Credit(long number, long bytes) -> {
                 ServedConsumer consumer = consumers.get(number);
                 if (consumer != null) {
-                    consumer.passed(bytes);
+                    consumer.onCredit(bytes);
                 }
             }
-            case Ask.Cancel(long call, long number) -> {
+            case SessionRequest.Cancel(long call, long number) -> {
                 ServedConsumer consumer = consumers.get(number);
                 if (consumer == null) {
-                    tell(new Tell.Done(call));
+                    respond(new SessionResponse.Done(call));
                 } else {
-                    consumer.consumer().cancel(() -> tell(new Tell.Done(call)));
+                    consumer.consumer().cancel(() -> respond(new SessionResponse.Done(call)));
                 }
             }
-            case Ask.Forget(long number) -> consumers.remove(number);
-            case Ask.Get get ->
-                    with(
+            case SessionRequest.Forget(long number) -> consumers.remove(number);
+            case SessionRequest.Get get ->
+                    withQueue(
                             get.call(),
                             get.queue(),
                             queue ->
@@ -159,15 +159,15 @@ final class ServedSession {
                                             .get(
                                                     queue,
                                                     get.autoAck(),
-                                                    outcome -> tell(got(get.call(), outcome))));
-            case Ask.SettleGot settle -> {
-                QueueView queue = doors.queue(settle.queue());
+                                                    outcome -> respond(toResponse(get.call(), outcome))));
+            case SessionRequest.SettleGot settle -> {
+                QueueView queue = backend.queue(settle.queue());
                 if (queue != null) {
                     session().settleGot(queue, settle.sequences(), settle.settlement());
                 }
             }
-            case Ask.Peek(long call, long id, int max, long maxBytes) ->
-                    with(
+            case SessionRequest.Peek(long call, long id, int max, long maxBytes) ->
+                    withQueue(
                             call,
                             id,
                             queue ->
@@ -176,52 +176,52 @@ final class ServedSession {
                                                     queue,
                                                     max,
                                                     maxBytes,
-                                                    found -> tell(new Tell.Peeked(call, found)),
-                                                    refused -> refuse(call, refused)));
-            case Ask.Purge(long call, long id) ->
-                    with(call, id, queue -> session().purge(queue, count(call)));
-            case Ask.Inspect(long call, long id) ->
-                    with(
+                                                    found -> respond(new SessionResponse.Peeked(call, found)),
+                                                    rejected -> reject(call, rejected)));
+            case SessionRequest.Purge(long call, long id) ->
+                    withQueue(call, id, queue -> session().purge(queue, countResponder(call)));
+            case SessionRequest.Inspect(long call, long id) ->
+                    withQueue(
                             call,
                             id,
                             queue ->
                                     session()
                                             .inspect(
                                                     queue,
-                                                    stats -> tell(new Tell.Stats(call, stats)),
-                                                    refused -> refuse(call, refused)));
-            case Ask.MayDelete(long call, long id, boolean ifUnused, boolean ifEmpty) ->
-                    with(
+                                                    stats -> respond(new SessionResponse.Stats(call, stats)),
+                                                    rejected -> reject(call, rejected)));
+            case SessionRequest.CheckDelete(long call, long id, boolean ifUnused, boolean ifEmpty) ->
+                    withQueue(
                             call,
                             id,
-                            queue -> session().mayDelete(queue, ifUnused, ifEmpty, count(call)));
-            case Ask.Commit commit -> commitWhenKnown(commit);
-            case Ask.Close(long call) -> {
-                over = true;
-                closed.run();
-                close(() -> turn(() -> tell(new Tell.Done(call))));
+                            queue -> session().checkDelete(queue, ifUnused, ifEmpty, countResponder(call)));
+            case SessionRequest.Commit commit -> commitWhenKnown(commit);
+            case SessionRequest.Close(long call) -> {
+                ended = true;
+                onClosed.run();
+                close(() -> executeAndFlush(() -> respond(new SessionResponse.Done(call))));
             }
-            case Ask.Propose propose -> proposeWhenKnown(propose);
+            case SessionRequest.Propose propose -> proposeWhenKnown(propose);
         }
         flush();
     }
 
     /// Whatever of the time before nobody asked for goes back.
-    private void ready() {
-        ServedSession earlier = before;
-        before = null;
+    private void onReady() {
+        ServedSession earlier = previous;
+        previous = null;
         if (earlier != null) {
-            earlier.end();
+            earlier.abandon();
         }
     }
 
-    private @Nullable LocalSession latest() {
-        return session != null || before == null ? session : before.latest();
+    private @Nullable LocalQueueSession latestLocalSession() {
+        return session != null || previous == null ? session : previous.latestLocalSession();
     }
 
     private @Nullable ServedConsumer consumer(long number) {
         ServedConsumer known = consumers.get(number);
-        return known != null || before == null ? known : before.consumer(number);
+        return known != null || previous == null ? known : previous.consumer(number);
     }
 
     /// The far node cannot be reached: what it has in hand stays there for a while.
@@ -230,16 +230,16 @@ final class ServedSession {
     }
 
     /// This node leads the raft group no more.
-    void away() {
-        tell(new Tell.Away());
+    void onNotLeader() {
+        respond(new SessionResponse.NotLeader());
         flush();
-        end();
+        abandon();
     }
 
     /// The far node does not come back.
-    void end() {
-        over = true;
-        ready();
+    void abandon() {
+        ended = true;
+        onReady();
         if (session != null) {
             session.abandon();
         }
@@ -254,158 +254,158 @@ final class ServedSession {
         }
     }
 
-    private void with(long call, long id, Consumer<QueueView> work) {
-        QueueView queue = doors.queue(id);
+    private void withQueue(long call, long id, Consumer<QueueView> work) {
+        QueueView queue = backend.queue(id);
         if (queue == null) {
-            tell(new Tell.Refused(call, Reason.NOT_FOUND, ""));
+            respond(new SessionResponse.Rejected(call, Reason.NOT_FOUND, ""));
         } else {
             work.accept(queue);
         }
     }
 
-    private void refuse(long call, TopologyOutcome.Refused refused) {
-        tell(new Tell.Refused(call, refused.reason(), refused.message()));
+    private void reject(long call, TopologyOutcome.Rejected rejected) {
+        respond(new SessionResponse.Rejected(call, rejected.reason(), rejected.message()));
     }
 
-    private Consumer<CountOutcome> count(long call) {
+    private Consumer<CountOutcome> countResponder(long call) {
         return outcome ->
-                tell(
+                respond(
                         switch (outcome) {
                             case CountOutcome.Done(long messages) ->
-                                    new Tell.Counted(call, messages);
-                            case CountOutcome.Refused(Reason reason, String message) ->
-                                    new Tell.Refused(call, reason, message);
+                                    new SessionResponse.Counted(call, messages);
+                            case CountOutcome.Rejected(Reason reason, String message) ->
+                                    new SessionResponse.Rejected(call, reason, message);
                         });
     }
 
-    private static Tell got(long call, GetOutcome outcome) {
+    private static SessionResponse toResponse(long call, GetOutcome outcome) {
         return switch (outcome) {
-            case GetOutcome.Got(var delivery, long left) -> new Tell.Got(call, delivery, left);
-            case GetOutcome.Empty _ -> new Tell.Got(call, null, 0);
+            case GetOutcome.Fetched(var delivery, long left) -> new SessionResponse.Got(call, delivery, left);
+            case GetOutcome.Empty _ -> new SessionResponse.Got(call, null, 0);
             case GetOutcome.Failed(Reason reason, String message) ->
-                    new Tell.Refused(call, reason, message);
+                    new SessionResponse.Rejected(call, reason, message);
         };
     }
 
-    private void consume(Ask.Consume ask) {
-        QueueView queue = doors.queue(ask.queue());
+    private void consume(SessionRequest.Consume request) {
+        QueueView queue = backend.queue(request.queue());
         if (queue == null) {
-            tell(new Tell.NotSubscribed(ask.consumer(), Reason.NOT_FOUND, ""));
+            respond(new SessionResponse.NotSubscribed(request.consumer(), Reason.NOT_FOUND, ""));
             return;
         }
-        ServedConsumer served = new ServedConsumer(this, ask.consumer());
-        ConsumerSpec wanted = ask.spec();
+        ServedConsumer served = new ServedConsumer(this, request.consumer());
+        ConsumerSpec requested = request.spec();
         ConsumerSpec spec =
                 new ConsumerSpec(
-                        wanted.tag(),
-                        wanted.autoAck(),
-                        wanted.exclusive(),
-                        wanted.prefetch(),
-                        wanted.priority(),
+                        requested.tag(),
+                        requested.autoAck(),
+                        requested.exclusive(),
+                        requested.prefetch(),
+                        requested.priority(),
                         served.window(),
-                        wanted.offset());
-        consumers.put(ask.consumer(), served);
-        Ask.Earlier earlier = ask.earlier();
+                        requested.offset());
+        consumers.put(request.consumer(), served);
+        SessionRequest.Resume earlier = request.resume();
         if (earlier == null) {
-            served.begin(session().consume(queue, spec, served));
+            served.attach(session().consume(queue, spec, served));
         } else {
-            served.window().take(earlier.waitingBytes());
-            ServedConsumer was = before == null ? null : before.consumer(ask.consumer());
-            Before known =
-                    new Before(
-                            was == null ? null : was.consumer(),
-                            earlier.place(),
-                            earlier.over(),
-                            earlier.inHand(),
+            served.window().reserve(earlier.waitingBytes());
+            ServedConsumer previousConsumer = previous == null ? null : previous.consumer(request.consumer());
+            ResumeState known =
+                    new ResumeState(
+                            previousConsumer == null ? null : previousConsumer.consumer(),
+                            earlier.resumePoint(),
+                            earlier.cancelled(),
+                            earlier.unacked(),
                             earlier.acknowledged());
-            served.begin(session().goOn(queue, spec, served, known));
+            served.attach(session().resume(queue, spec, served, known));
         }
     }
 
-    void ended(long consumer) {
+    void removeConsumer(long consumer) {
         consumers.remove(consumer);
     }
 
     /// A message to a queue that the log does not know yet would be in none.
-    private void commitWhenKnown(Ask.Commit ask) {
-        postponed.untilDone(
+    private void commitWhenKnown(SessionRequest.Commit request) {
+        deferredTasks.runOrDefer(
                 () -> {
-                    boolean known = doors.knows(group, ask.newestQueue(), ask.revision());
-                    if (known && !over) {
-                        commit(ask);
+                    boolean known = backend.knowsQueues(group, request.newestQueue(), request.revision());
+                    if (known && !ended) {
+                        commit(request);
                     }
-                    return known || over;
+                    return known || ended;
                 },
-                () -> turn(() -> tell(new Tell.Committed(ask.call(), CommitResult.FAILED))));
+                () -> executeAndFlush(() -> respond(new SessionResponse.Committed(request.call(), CommitResult.FAILED))));
     }
 
-    private void commit(Ask.Commit ask) {
-        List<Transaction.Settled> settles = new ArrayList<>();
-        for (Ask.Settled one : ask.settles()) {
-            QueueView queue = doors.queue(one.queue());
-            ServedConsumer consumer = consumers.get(one.consumer());
-            QueueConsumer holder = consumer == null ? null : consumer.consumer();
+    private void commit(SessionRequest.Commit request) {
+        List<Transaction.PendingSettlement> settles = new ArrayList<>();
+        for (SessionRequest.Settled item : request.settles()) {
+            QueueView queue = backend.queue(item.queue());
+            ServedConsumer consumer = consumers.get(item.consumer());
+            QueueConsumer owner = consumer == null ? null : consumer.consumer();
             // Of a queue that is gone there is nothing to settle, nor of a consumer that is.
-            if (queue != null && (one.consumer() == 0 || holder != null)) {
+            if (queue != null && (item.consumer() == 0 || owner != null)) {
                 settles.add(
-                        new Transaction.Settled(queue, holder, one.sequence(), one.settlement()));
+                        new Transaction.PendingSettlement(queue, owner, item.sequence(), item.settlement()));
             }
         }
         session()
                 .commit(
-                        ask.messages().stream()
-                                .map(one -> new TargetedMessage(one.message(), one.targets()))
+                        request.messages().stream()
+                                .map(item -> new TargetedMessage(item.message(), item.targets()))
                                 .toList(),
                         settles,
-                        ask.level(),
-                        new Numbered(ask.sender(), ask.number()),
-                        result -> turn(() -> tell(new Tell.Committed(ask.call(), result))));
+                        request.level(),
+                        new Numbered(request.sender(), request.number()),
+                        result -> executeAndFlush(() -> respond(new SessionResponse.Committed(request.call(), result))));
     }
 
     /// What goes to a queue that the log does not know would be in no queue. The log takes proposals in their order, so those behind it wait, too.
-    private void proposeWhenKnown(Ask.Propose ask) {
-        early.add(ask);
-        if (early.size() == 1) {
-            postponed.untilDone(this::proposeKnown, this::refuseEarly);
+    private void proposeWhenKnown(SessionRequest.Propose request) {
+        deferredProposals.add(request);
+        if (deferredProposals.size() == 1) {
+            deferredTasks.runOrDefer(this::proposeKnown, this::rejectDeferred);
         }
     }
 
     private boolean proposeKnown() {
-        for (Ask.Propose next = early.peek(); next != null && !over; next = early.peek()) {
-            if (!doors.knows(group, next.newestQueue(), next.revision())) {
+        for (SessionRequest.Propose next = deferredProposals.peek(); next != null && !ended; next = deferredProposals.peek()) {
+            if (!backend.knowsQueues(group, next.newestQueue(), next.revision())) {
                 return false;
             }
-            early.remove();
+            deferredProposals.remove();
             propose(next);
         }
-        early.clear();
+        deferredProposals.clear();
         return true;
     }
 
-    private void refuseEarly() {
-        List<Ask.Propose> refused = List.copyOf(early);
-        early.clear();
-        refused.forEach(
-                ask ->
-                        answer(
-                                ask,
+    private void rejectDeferred() {
+        List<SessionRequest.Propose> rejected = List.copyOf(deferredProposals);
+        deferredProposals.clear();
+        rejected.forEach(
+                request ->
+                        respondProposed(
+                                request,
                                 new ProposalOutcome.Rejected(
                                         ProposalOutcome.Reason.UNAVAILABLE,
                                         "a queue is not known here yet")));
     }
 
-    private void answer(Ask.Propose ask, ProposalOutcome outcome) {
-        turn(() -> tell(new Tell.Proposed(ask.call(), outcome)));
+    private void respondProposed(SessionRequest.Propose request, ProposalOutcome outcome) {
+        executeAndFlush(() -> respond(new SessionResponse.Proposed(request.call(), outcome)));
     }
 
-    private void propose(Ask.Propose ask) {
-        ByteBuffer commands = ask.commands();
+    private void propose(SessionRequest.Propose request) {
+        ByteBuffer commands = request.commands();
         Proposal proposal =
                 new Proposal(
-                        ask.level(),
-                        outcome -> answer(ask, outcome),
+                        request.level(),
+                        outcome -> respondProposed(request, outcome),
                         commands.remaining() + QueueCommandCodec.NUMBERED_BYTES);
-        QueueCommand numbered = new Numbered(ask.sender(), ask.number());
+        QueueCommand numbered = new Numbered(request.sender(), request.number());
         proposal.add(
                 MachineId.QUEUES,
                 QueueCommandCodec.version(numbered),
@@ -418,6 +418,6 @@ final class ServedSession {
             proposal.add(MachineId.QUEUES, version, commands.slice(commands.position(), bytes));
             commands.position(commands.position() + bytes);
         }
-        doors.log(group).propose(proposal);
+        backend.log(group).propose(proposal);
     }
 }

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 public interface SessionLink {
 
     /// To [ServedSessions#received] of the node.
-    void ask(int node, ByteBuffer frame);
+    void sendRequest(int node, ByteBuffer frame);
 
     /// To [FarSessions#received] of the node.
-    void tell(int node, ByteBuffer frame);
+    void sendResponse(int node, ByteBuffer frame);
 }

@@ -32,15 +32,15 @@ public final class EntryBlock {
     /// @param from a number of this block
     /// @param count so many, at most up to [#end]
     /// @throws RuntimeException if the block cannot be read, as it is damaged or its messages have gone meanwhile
-    public Entry[] read(long from, int count) {
+    public QueueEntry[] read(long from, int count) {
         long[] block = longs;
         if (block == null) {
             block = store.get(handle);
             longs = block;
         }
-        Entry[] entries = new Entry[(int) Math.min(count, end - from)];
+        QueueEntry[] entries = new QueueEntry[(int) Math.min(count, end - from)];
         for (int i = 0; i < entries.length; i++) {
-            entries[i] = EntryIndex.entry(block, (int) (from + i - start) * EntryIndex.LONGS);
+            entries[i] = EntryIndex.entry(block, (int) (from + i - start) * EntryIndex.LONGS_PER_ENTRY);
         }
         return entries;
     }

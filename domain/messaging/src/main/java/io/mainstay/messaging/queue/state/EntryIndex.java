@@ -2,7 +2,7 @@ package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.blocks.BlockStore;
-import io.mainstay.messaging.queue.state.QueueMemory.Level;
+import io.mainstay.messaging.queue.state.QueueMemory.Pressure;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,24 +23,24 @@ import java.util.function.LongConsumer;
 final class EntryIndex {
 
     /// Entries in a block, at most: 32 KiB.
-    static final int BLOCK = 1024;
+    static final int BLOCK_ENTRIES = 1024;
 
     /// Entries in a block when memory is short, and when it is scarce. Each is a size that a growing block has on its way.
-    private static final int SHORT_BLOCK = 256;
+    private static final int HIGH_PRESSURE_BLOCK_ENTRIES = 256;
 
-    static final int SCARCE_BLOCK = 64;
+    static final int CRITICAL_PRESSURE_BLOCK_ENTRIES = 64;
 
-    static final int LONGS = 4;
-    private static final int SMALL = 16;
+    static final int LONGS_PER_ENTRY = 4;
+    private static final int INITIAL_ENTRIES = 16;
 
     /// Full blocks that stay in the heap: a queue whose consumers keep up never writes one.
-    private static final int NEAR_BLOCKS = 2;
+    private static final int HEAP_BLOCKS = 2;
 
     /// As above when memory is short.
-    private static final int NEAR_WHEN_SHORT = 1;
+    private static final int HEAP_BLOCKS_UNDER_PRESSURE = 1;
 
     /// Blocks that came back from the store and are kept beside them, one less with each level of [QueueMemory].
-    private static final int LOADED_BLOCKS = 3;
+    private static final int MAX_LOADED_BLOCKS = 3;
 
     /// What a block takes of the heap beside its entries.
     private static final int SLOT_BYTES = 128;
@@ -84,8 +84,8 @@ final class EntryIndex {
     static final class Summary {
         long lastMs;
         long bytes;
-        long stored;
-        long large;
+        long storedBytes;
+        long chunked;
 
         /// Addresses; without any entry, or if they are not known, `lowest` is above `highest`.
         long lowest = Long.MAX_VALUE;
@@ -108,17 +108,17 @@ final class EntryIndex {
     /// Puts the entry behind all others.
     ///
     /// @param number the one behind the last entry; any if there is none
-    void add(long number, Entry entry) {
-        if (isFull(number) && begin(number, blockSize())) {
-            giveToStore();
+    void add(long number, QueueEntry entry) {
+        if (isFull(number) && ensureCapacity(number, blockSize())) {
+            spill();
         }
         put(number, entry);
     }
 
     /// As [#add] while a snapshot is read: nothing goes to the store.
-    void restore(long number, Entry entry) {
+    void restore(long number, QueueEntry entry) {
         if (isFull(number)) {
-            begin(number, BLOCK);
+            ensureCapacity(number, BLOCK_ENTRIES);
         }
         put(number, entry);
     }
@@ -129,21 +129,21 @@ final class EntryIndex {
         }
         Slot last = slots.getLast();
         long[] longs = last.longs;
-        return longs == null || (number - last.from) * LONGS >= longs.length;
+        return longs == null || (number - last.from) * LONGS_PER_ENTRY >= longs.length;
     }
 
     private int blockSize() {
-        return switch (memory.level()) {
-            case PLENTY -> BLOCK;
-            case SHORT -> SHORT_BLOCK;
-            case SCARCE -> SCARCE_BLOCK;
+        return switch (memory.pressure()) {
+            case NORMAL -> BLOCK_ENTRIES;
+            case HIGH -> HIGH_PRESSURE_BLOCK_ENTRIES;
+            case CRITICAL -> CRITICAL_PRESSURE_BLOCK_ENTRIES;
         };
     }
 
     /// Makes room for the entry: in the last block, or a new one.
     ///
     /// @return whether the last block has all that it will have
-    private boolean begin(long number, int size) {
+    private boolean ensureCapacity(long number, int size) {
         boolean isNew =
                 slots.isEmpty()
                         || slots.getLast().handle != 0
@@ -156,27 +156,27 @@ final class EntryIndex {
         Slot last = slots.getLast();
         int count = (int) (number - last.from);
         // A queue with a few messages takes little.
-        int places = Math.min(BLOCK, Math.max(SMALL, count * LONGS));
+        int capacity = Math.min(BLOCK_ENTRIES, Math.max(INITIAL_ENTRIES, count * LONGS_PER_ENTRY));
         long[] before = last.longs;
         last.longs =
-                before == null ? new long[places * LONGS] : Arrays.copyOf(before, places * LONGS);
-        memory.add((long) places * LONGS * Long.BYTES - bytes(before));
+                before == null ? new long[capacity * LONGS_PER_ENTRY] : Arrays.copyOf(before, capacity * LONGS_PER_ENTRY);
+        memory.add((long) capacity * LONGS_PER_ENTRY * Long.BYTES - bytes(before));
         return isNew;
     }
 
-    private void put(long number, Entry entry) {
+    private void put(long number, QueueEntry entry) {
         Slot slot = slots.getLast();
         long[] longs = Check.present(slot.longs, "the block that grows");
-        int at = (int) (number - slot.from) * LONGS;
+        int at = (int) (number - slot.from) * LONGS_PER_ENTRY;
         longs[at] = entry.address();
         longs[at + 1] = (long) entry.bytes() << 32 | entry.bodyBytes();
         longs[at + 2] = entry.timeMs();
         longs[at + 3] = entry.expiresMs();
         slot.summary.lastMs = entry.timeMs();
         slot.summary.bytes += entry.bodyBytes();
-        slot.summary.stored += entry.bytes();
-        slot.summary.large += entry.isLarge() ? 1 : 0;
-        note(slot.summary, entry.address());
+        slot.summary.storedBytes += entry.bytes();
+        slot.summary.chunked += entry.isChunked() ? 1 : 0;
+        includeAddress(slot.summary, entry.address());
         if (entry.address() < highest && !slot.summary.unordered) {
             slot.summary.unordered = true;
             unordered++;
@@ -189,7 +189,7 @@ final class EntryIndex {
         return longs == null ? 0 : (long) longs.length * Long.BYTES;
     }
 
-    private static void note(Summary summary, long address) {
+    private static void includeAddress(Summary summary, long address) {
         summary.lowest = Math.min(summary.lowest, address);
         summary.highest = Math.max(summary.highest, address);
     }
@@ -201,21 +201,21 @@ final class EntryIndex {
 
     /// The lowest address of the block of a number. Entries that are settled count, too.
     long blockLowest(long number) {
-        return addresses(number).lowest;
+        return summaryWithAddresses(number).lowest;
     }
 
     /// The highest one, likewise.
     long blockHighest(long number) {
-        return addresses(number).highest;
+        return summaryWithAddresses(number).highest;
     }
 
     /// Snapshots once did not have the addresses of a block: then it is asked for them, once.
-    private Summary addresses(long number) {
+    private Summary summaryWithAddresses(long number) {
         Slot slot = slot(number);
         if (!slot.summary.isKnown()) {
             long[] longs = longs(slot);
-            for (int at = 0; at < longs.length; at += LONGS) {
-                note(slot.summary, longs[at]);
+            for (int at = 0; at < longs.length; at += LONGS_PER_ENTRY) {
+                includeAddress(slot.summary, longs[at]);
             }
         }
         return slot.summary;
@@ -224,33 +224,33 @@ final class EntryIndex {
     // --- between heap and store ----------------------------------------------------------------
 
     /// Gives blocks to the store that are too many for the heap, the latest first: who reads comes from the front. Never the one that grows.
-    private void giveToStore() {
-        int near = memory.level() == Level.PLENTY ? NEAR_BLOCKS : NEAR_WHEN_SHORT;
+    private void spill() {
+        int heapBlocks = memory.pressure() == Pressure.NORMAL ? HEAP_BLOCKS : HEAP_BLOCKS_UNDER_PRESSURE;
         // When memory is short, the latest stays: who keeps up needs it next.
-        int first = slots.size() - 2 - (memory.level() == Level.PLENTY ? 0 : NEAR_WHEN_SHORT);
-        for (int i = first; i >= 0 && unstored - 1 > near; i--) {
-            if (!giveToStore(slots.get(i))) {
+        int first = slots.size() - 2 - (memory.pressure() == Pressure.NORMAL ? 0 : HEAP_BLOCKS_UNDER_PRESSURE);
+        for (int i = first; i >= 0 && unstored - 1 > heapBlocks; i--) {
+            if (!spill(slots.get(i))) {
                 return;
             }
         }
     }
 
     /// @return false if the store cannot take it now
-    private boolean giveToStore(Slot slot) {
+    private boolean spill(Slot slot) {
         long[] longs = slot.longs;
         if (slot.handle == 0 && longs != null) {
-            int used = (int) (endOf(slot) - slot.from) * LONGS;
+            int used = (int) (endOf(slot) - slot.from) * LONGS_PER_ENTRY;
             slot.handle = store.put(used == longs.length ? longs : Arrays.copyOf(longs, used));
             if (slot.handle == 0) {
                 return false;
             }
             unstored--;
-            letGo(slot);
+            evict(slot);
         }
         return true;
     }
 
-    private void letGo(Slot slot) {
+    private void evict(Slot slot) {
         memory.add(-bytes(slot.longs));
         slot.longs = null;
     }
@@ -259,17 +259,17 @@ final class EntryIndex {
     ///
     /// @param live messages that are not settled: where they are few, consumers keep up
     void shrink(long live) {
-        Level level = memory.level();
-        if (level == Level.PLENTY || slots.isEmpty()) {
+        Pressure pressure = memory.pressure();
+        if (pressure == Pressure.NORMAL || slots.isEmpty()) {
             return;
         }
-        loaded.forEach(this::letGo);
+        loaded.forEach(this::evict);
         loaded.clear();
-        giveToStore();
-        if (level == Level.SCARCE && live >= SCARCE_BLOCK) {
+        spill();
+        if (pressure == Pressure.CRITICAL && live >= CRITICAL_PRESSURE_BLOCK_ENTRIES) {
             for (int i = Math.max(0, slots.size() - 2); i < slots.size(); i++) {
                 Slot slot = slots.get(i);
-                if (endOf(slot) - slot.from >= SCARCE_BLOCK && !giveToStore(slot)) {
+                if (endOf(slot) - slot.from >= CRITICAL_PRESSURE_BLOCK_ENTRIES && !spill(slot)) {
                     return;
                 }
             }
@@ -282,18 +282,18 @@ final class EntryIndex {
     }
 
     private long[] load(Slot slot) {
-        long[] longs = stored(slot);
+        long[] longs = readFromStore(slot);
         slot.longs = longs;
         memory.add(bytes(longs));
         loaded.add(slot);
-        int most = LOADED_BLOCKS - memory.level().ordinal();
-        while (loaded.size() > most) {
-            letGo(loaded.remove());
+        int max = MAX_LOADED_BLOCKS - memory.pressure().ordinal();
+        while (loaded.size() > max) {
+            evict(loaded.remove());
         }
         return longs;
     }
 
-    private long[] stored(Slot slot) {
+    private long[] readFromStore(Slot slot) {
         try {
             return store.get(slot.handle);
         } catch (IllegalStateException e) {
@@ -306,17 +306,17 @@ final class EntryIndex {
 
     // --- entries -------------------------------------------------------------------------------
 
-    Entry get(long number) {
+    QueueEntry get(long number) {
         Slot slot = slot(number);
         return entry(longs(slot), at(slot, number));
     }
 
     private static int at(Slot slot, long number) {
-        return (int) (number - slot.from) * LONGS;
+        return (int) (number - slot.from) * LONGS_PER_ENTRY;
     }
 
-    static Entry entry(long[] longs, int at) {
-        return new Entry(
+    static QueueEntry entry(long[] longs, int at) {
+        return new QueueEntry(
                 longs[at],
                 (int) (longs[at + 1] >>> 32),
                 (int) longs[at + 1],
@@ -329,7 +329,7 @@ final class EntryIndex {
         return longs(slot)[at(slot, number) + field];
     }
 
-    boolean isLarge(long number) {
+    boolean isChunked(long number) {
         long sizes = field(number, 1);
         return (int) sizes > (int) (sizes >>> 32);
     }
@@ -373,12 +373,12 @@ final class EntryIndex {
     }
 
     /// As above, with what their messages have in the group's bodies beside them.
-    long blockStored(long number) {
-        return slot(number).summary.stored;
+    long blockStoredBytes(long number) {
+        return slot(number).summary.storedBytes;
     }
 
-    boolean hasLarge(long number) {
-        return slot(number).summary.large > 0;
+    boolean hasChunked(long number) {
+        return slot(number).summary.chunked > 0;
     }
 
     /// Where the first block from `floor` on begins whose last entry is of `timeMs` or later; `tail` if there is none. Times never fall.
@@ -399,7 +399,7 @@ final class EntryIndex {
         return low == slots.size() ? tail : slots.get(low).from;
     }
 
-    boolean isNear(long number) {
+    boolean isInHeap(long number) {
         return slot(number).longs != null;
     }
 
@@ -440,23 +440,23 @@ final class EntryIndex {
 
     /// Entries below `number` are not asked for any more.
     void dropBefore(long number) {
-        int whole = 0;
-        while (whole + 1 < slots.size() && slots.get(whole + 1).from <= number) {
-            whole++;
+        int dropCount = 0;
+        while (dropCount + 1 < slots.size() && slots.get(dropCount + 1).from <= number) {
+            dropCount++;
         }
         // The last block goes as well where it is worth it: most queues are empty at most times.
         if (number >= end
                 && !slots.isEmpty()
-                && (slots.getLast().handle != 0 || end - slots.getLast().from >= SHORT_BLOCK)) {
-            whole = slots.size();
+                && (slots.getLast().handle != 0 || end - slots.getLast().from >= HIGH_PRESSURE_BLOCK_ENTRIES)) {
+            dropCount = slots.size();
         }
-        if (whole > 0) {
-            List<Slot> gone = slots.subList(0, whole);
-            for (Slot slot : gone) {
+        if (dropCount > 0) {
+            List<Slot> dropped = slots.subList(0, dropCount);
+            for (Slot slot : dropped) {
                 free(slot);
                 unordered -= slot.summary.unordered ? 1 : 0;
             }
-            gone.clear();
+            dropped.clear();
         }
     }
 
@@ -478,7 +478,7 @@ final class EntryIndex {
     }
 
     /// Another index takes its place, with the blocks that are in the store.
-    void forget() {
+    void releaseHeap() {
         slots.forEach(slot -> memory.add(-bytes(slot.longs) - SLOT_BYTES));
         slots.clear();
         loaded.clear();
@@ -505,12 +505,12 @@ final class EntryIndex {
         return slot.summary;
     }
 
-    void summarized(Summary summary) {
+    void onSummaryRestored(Summary summary) {
         unordered += summary.unordered ? 1 : 0;
         highest = Math.max(highest, summary.highest);
     }
 
-    void handles(LongConsumer each) {
+    void forEachHandle(LongConsumer each) {
         for (Slot slot : slots) {
             if (slot.handle != 0) {
                 each.accept(slot.handle);

@@ -22,18 +22,18 @@ import java.util.TreeMap;
 final class HeldCommands {
 
     /// A transaction that does not go on for so long has no end: its process is gone.
-    private static final long HELD_MS = 600_000;
+    private static final long TIMEOUT_MS = 600_000;
 
     private static final long PUBLISH = 1;
     private static final long CHUNKED = 2;
     private static final long SETTLE = 3;
     private static final long ONCE = 4;
 
-    private final TreeMap<Name, Transaction> transactions = new TreeMap<>();
+    private final TreeMap<Key, Transaction> transactions = new TreeMap<>();
 
-    private record Name(long process, long transaction) implements Comparable<Name> {
+    private record Key(long process, long transaction) implements Comparable<Key> {
         @Override
-        public int compareTo(Name other) {
+        public int compareTo(Key other) {
             int processes = Long.compare(process, other.process);
             return processes != 0 ? processes : Long.compare(transaction, other.transaction);
         }
@@ -47,21 +47,21 @@ final class HeldCommands {
     void add(long timeMs, Held held) {
         Transaction transaction =
                 transactions.computeIfAbsent(
-                        new Name(held.process(), held.transaction()), name -> new Transaction());
+                        new Key(held.process(), held.transaction()), name -> new Transaction());
         transaction.timeMs = timeMs;
         transaction.commands.add(held.command());
     }
 
     /// Takes out what was held of a transaction; `null` if that is not what its end tells.
     @Nullable List<QueueCommand> take(CommitHeld commit) {
-        Transaction whole = transactions.remove(new Name(commit.process(), commit.transaction()));
-        return whole == null || whole.commands.size() != commit.commands() ? null : whole.commands;
+        Transaction found = transactions.remove(new Key(commit.process(), commit.transaction()));
+        return found == null || found.commands.size() != commit.commands() ? null : found.commands;
     }
 
     /// Drops what has no end. Cheap as long as nothing is held.
     void expire(long timeMs) {
         if (!transactions.isEmpty()) {
-            transactions.values().removeIf(old -> old.timeMs < timeMs - HELD_MS);
+            transactions.values().removeIf(old -> old.timeMs < timeMs - TIMEOUT_MS);
         }
     }
 
@@ -69,33 +69,33 @@ final class HeldCommands {
     long expiresMs() {
         long earliest = Long.MAX_VALUE;
         for (Transaction transaction : transactions.values()) {
-            earliest = Math.min(earliest, transaction.timeMs + HELD_MS + 1);
+            earliest = Math.min(earliest, transaction.timeMs + TIMEOUT_MS + 1);
         }
         return earliest;
     }
 
     long lowestAddress() {
         long[] lowest = {Long.MAX_VALUE};
-        bodies(0, Long.MAX_VALUE, (address, bytes) -> lowest[0] = Math.min(lowest[0], address));
+        forEachPayload(0, Long.MAX_VALUE, (address, bytes) -> lowest[0] = Math.min(lowest[0], address));
         return lowest[0];
     }
 
     /// Names what is held of messages and begins at or above `from` and below `to`; pieces of large bodies are named by [LargeBodies].
-    void bodies(long from, long to, PayloadSink sink) {
+    void forEachPayload(long from, long to, PayloadSink sink) {
         for (Transaction transaction : transactions.values()) {
             for (QueueCommand command : transaction.commands) {
                 switch (command instanceof Once once ? once.publish() : command) {
                     case Publish publish ->
-                            body(publish.address(), publish.bytes(), from, to, sink);
+                            reportIfInRange(publish.address(), publish.bytes(), from, to, sink);
                     case PublishChunked publish ->
-                            body(publish.address(), publish.bytes(), from, to, sink);
+                            reportIfInRange(publish.address(), publish.bytes(), from, to, sink);
                     default -> {}
                 }
             }
         }
     }
 
-    private static void body(long address, int bytes, long from, long to, PayloadSink sink) {
+    private static void reportIfInRange(long address, int bytes, long from, long to, PayloadSink sink) {
         if (address >= from && address < to) {
             sink.accept(address, bytes);
         }
@@ -104,7 +104,7 @@ final class HeldCommands {
     /// See [StateMachine#bodyBytes()].
     long bytes() {
         long[] sum = new long[1];
-        bodies(
+        forEachPayload(
                 0,
                 Long.MAX_VALUE,
                 (address, bytes) -> sum[0] += bytes + StateMachine.PAYLOAD_OVERHEAD_BYTES);
@@ -138,7 +138,7 @@ final class HeldCommands {
                 write(publish, out);
             }
             case PublishChunked(
-                            long part,
+                            long process,
                             long upload,
                             int chunks,
                             long address,
@@ -147,7 +147,7 @@ final class HeldCommands {
                             long ttlMs,
                             long[] targets) -> {
                 out.put(CHUNKED);
-                out.put(part);
+                out.put(process);
                 out.put(upload);
                 out.put(chunks);
                 write(new Publish(address, bytes, bodyBytes, ttlMs, targets), out);
@@ -189,28 +189,28 @@ final class HeldCommands {
     void read(ByteBuffer in) {
         clear();
         for (long left = in.getLong(); left > 0; left--) {
-            Name name = new Name(in.getLong(), in.getLong());
+            Key name = new Key(in.getLong(), in.getLong());
             Transaction transaction = new Transaction();
             transaction.timeMs = in.getLong();
             for (long commands = in.getLong(); commands > 0; commands--) {
-                transaction.commands.add(command(in));
+                transaction.commands.add(readCommand(in));
             }
             transactions.put(name, transaction);
         }
     }
 
-    private static QueueCommand command(ByteBuffer in) {
+    private static QueueCommand readCommand(ByteBuffer in) {
         long kind = in.getLong();
         if (kind == PUBLISH) {
-            return publish(in);
+            return readPublish(in);
         }
         if (kind == CHUNKED) {
-            long part = in.getLong();
+            long process = in.getLong();
             long upload = in.getLong();
             int chunks = (int) in.getLong();
-            Publish publish = publish(in);
+            Publish publish = readPublish(in);
             return new PublishChunked(
-                    part,
+                    process,
                     upload,
                     chunks,
                     publish.address(),
@@ -220,7 +220,7 @@ final class HeldCommands {
                     publish.targets());
         }
         if (kind == SETTLE) {
-            return new Settle(in.getLong(), numbers(in));
+            return new Settle(in.getLong(), readLongs(in));
         }
         if (kind == ONCE) {
             long sequence = in.getLong();
@@ -228,18 +228,18 @@ final class HeldCommands {
             for (int i = 0; i < name.length; i++) {
                 name[i] = (byte) in.getLong();
             }
-            return new Once(new String(name, StandardCharsets.UTF_8), sequence, command(in));
+            return new Once(new String(name, StandardCharsets.UTF_8), sequence, readCommand(in));
         }
         throw new IllegalArgumentException("a held command of kind " + kind);
     }
 
-    private static Publish publish(ByteBuffer in) {
+    private static Publish readPublish(ByteBuffer in) {
         long address = in.getLong();
         long sizes = in.getLong();
-        return new Publish(address, (int) (sizes >>> 32), (int) sizes, in.getLong(), numbers(in));
+        return new Publish(address, (int) (sizes >>> 32), (int) sizes, in.getLong(), readLongs(in));
     }
 
-    private static long[] numbers(ByteBuffer in) {
+    private static long[] readLongs(ByteBuffer in) {
         long[] numbers = new long[(int) in.getLong()];
         for (int i = 0; i < numbers.length; i++) {
             numbers[i] = in.getLong();

@@ -7,7 +7,7 @@ public enum PublishReply implements NumberedEnum {
     /// In all its queues that exist.
     STORED(0),
     /// At least one queue was full and refused it; the others have it.
-    REFUSED(1),
+    REJECTED(1),
     /// Parts of a transaction are missing: nothing of it has happened, and nothing will.
     INCOMPLETE(2),
     /// Something that its sender sent earlier has not happened: nothing of this has either, and nothing will.

@@ -22,7 +22,7 @@ import io.mainstay.messaging.queue.command.QueueCommand.Settle;
 import io.mainstay.messaging.queue.command.QueueCommand.SettleDelayed;
 import io.mainstay.messaging.queue.command.QueueCommand.Truncate;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
-import io.mainstay.messaging.queue.command.Sequences;
+import io.mainstay.messaging.queue.command.MessageSequence;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,31 +43,31 @@ import java.util.function.LongFunction;
 public final class QueueMachine implements StateMachine<QueueCommand, PublishReply> {
 
     /// Queues whose heap is looked at together.
-    private static final int SHRUNK_AT_ONCE = 16;
+    private static final int QUEUES_PER_SHRINK = 16;
 
     private final TreeMap<Long, QueueState> queues = new TreeMap<>();
     private final Map<Long, QueueState> changed = new LinkedHashMap<>();
     private final Set<Long> deleted = new LinkedHashSet<>();
-    private final TreeMap<Long, DelayedState> delays = new TreeMap<>();
-    private final Map<Long, DelayedState> changedDelays = new LinkedHashMap<>();
+    private final TreeMap<Long, DelayedExchangeState> delayedExchanges = new TreeMap<>();
+    private final Map<Long, DelayedExchangeState> changedExchanges = new LinkedHashMap<>();
 
     /// Of no member's state: kept for the listener until the next [#publish(long)].
-    private final List<Refused> refused = new ArrayList<>();
+    private final List<RejectedMessage> rejected = new ArrayList<>();
 
     /// The queue whose heap was looked at last, see [#shrinkSome].
-    private long shrunk = Long.MIN_VALUE;
+    private long lastShrunkQueue = Long.MIN_VALUE;
 
     private boolean restored;
-    private @Nullable QueueListener listener;
+    private @Nullable QueueStateListener listener;
 
-    private final LargeBodies large = new LargeBodies();
+    private final ChunkedBodyIndex chunkedBodies = new ChunkedBodyIndex();
     private final HeldCommands held = new HeldCommands();
-    private final SequenceWindows windows = new SequenceWindows();
-    private final Senders senders = new Senders();
+    private final PublishDeduplicator publishDeduplicator = new PublishDeduplicator();
+    private final ProposalDeduplicator proposalDeduplicator = new ProposalDeduplicator();
     private final BlockStore store;
     private final QueueMemory memory;
     private final Timers.Sizing delayedShape;
-    private LongFunction<String> names = id -> "queue " + id;
+    private LongFunction<String> queueNames = id -> "queue " + id;
 
     /// @param store where the indexes of long queues go
     /// @param memory what queues may keep in the heap, with those of the other machines of this node
@@ -93,13 +93,13 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     /// Apply thread, or before the group starts.
-    public void listener(QueueListener told) {
-        listener = told;
+    public void setListener(QueueStateListener target) {
+        listener = target;
     }
 
     /// Sets how queues are called in messages for people, by id; any thread asks. Before the group starts.
-    public void names(LongFunction<String> given) {
-        names = given;
+    public void setQueueNames(LongFunction<String> naming) {
+        queueNames = naming;
     }
 
     /// What this machine's queues may keep in the heap, and what belongs to them elsewhere. Any thread.
@@ -107,8 +107,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         return memory;
     }
 
-    private BlockStore blocksOf(long queue) {
-        return new QueueBlocks(store, () -> names.apply(queue));
+    private BlockStore blockStoreOf(long queue) {
+        return new QueueBlockStore(store, () -> queueNames.apply(queue));
     }
 
     /// The queue, or `null`. Apply thread only.
@@ -122,19 +122,19 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     /// What waits at a delayed exchange, by the id of its own queue; `null` if there is none. Apply thread only.
-    public @Nullable DelayedState delayed(long id) {
-        return delays.get(id);
+    public @Nullable DelayedExchangeState delayedExchange(long id) {
+        return delayedExchanges.get(id);
     }
 
     /// All delayed exchanges by id. Apply thread only.
-    public Iterable<DelayedState> delays() {
-        return delays.values();
+    public Iterable<DelayedExchangeState> delayedExchanges() {
+        return delayedExchanges.values();
     }
 
     /// From when on a command of any kind drops something whose end did not come: time passes with commands only. [Long#MAX_VALUE] if there is nothing of that
     /// kind. Apply thread only.
     public long expiresMs() {
-        return Math.min(held.expiresMs(), large.expiresMs());
+        return Math.min(held.expiresMs(), chunkedBodies.expiresMs());
     }
 
     @Override
@@ -164,13 +164,13 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public long payloadsNeededFrom() {
-        long lowest = Math.min(large.oldest(), held.lowestAddress());
+        long lowest = Math.min(chunkedBodies.lowestAddress(), held.lowestAddress());
         for (QueueState queue : queues.values()) {
-            for (Lane lane : queue.lanes.values()) {
-                lowest = Math.min(lowest, lane.lowestAddress());
+            for (PriorityLevel level : queue.levels.values()) {
+                lowest = Math.min(lowest, level.lowestAddress());
             }
         }
-        for (DelayedState delayed : delays.values()) {
+        for (DelayedExchangeState delayed : delayedExchanges.values()) {
             lowest = Math.min(lowest, delayed.lowestAddress());
         }
         return lowest;
@@ -178,26 +178,26 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public void forEachPayload(long from, long to, PayloadSink sink) {
-        large.bodies(from, to, sink);
-        held.bodies(from, to, sink);
+        chunkedBodies.forEachPayload(from, to, sink);
+        held.forEachPayload(from, to, sink);
         for (QueueState queue : queues.values()) {
-            for (Lane lane : queue.lanes.values()) {
-                lane.bodies(from, to, sink);
+            for (PriorityLevel level : queue.levels.values()) {
+                level.forEachPayload(from, to, sink);
             }
         }
-        delays.values().forEach(delayed -> delayed.bodies(from, to, sink));
+        delayedExchanges.values().forEach(delayed -> delayed.forEachPayload(from, to, sink));
     }
 
     @Override
     public long livePayloadBytes() {
-        long bytes = large.bytes() + held.bytes();
+        long bytes = chunkedBodies.bytes() + held.bytes();
         for (QueueState queue : queues.values()) {
-            for (Lane lane : queue.lanes.values()) {
-                bytes += lane.stored + lane.live * PAYLOAD_OVERHEAD_BYTES;
+            for (PriorityLevel level : queue.levels.values()) {
+                bytes += level.storedBytes + level.live * PAYLOAD_OVERHEAD_BYTES;
             }
         }
-        for (DelayedState delayed : delays.values()) {
-            bytes += delayed.stored() + delayed.messages() * PAYLOAD_OVERHEAD_BYTES;
+        for (DelayedExchangeState delayed : delayedExchanges.values()) {
+            bytes += delayed.storedBytes() + delayed.messages() * PAYLOAD_OVERHEAD_BYTES;
         }
         return bytes;
     }
@@ -205,38 +205,38 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     @Override
     public Applied<PublishReply> apply(long offset, long timeMs, QueueCommand command) {
         held.expire(timeMs);
-        large.expire(timeMs);
+        chunkedBodies.expire(timeMs);
         if (command instanceof Numbered numbered) {
-            return Applied.of(senders.begin(offset, timeMs, numbered));
+            return Applied.of(proposalDeduplicator.beginEntry(offset, timeMs, numbered));
         }
-        return senders.isOf(offset) ? applyOnce(timeMs, command) : apply(timeMs, command);
+        return proposalDeduplicator.isNumbered(offset) ? applyDeduplicated(timeMs, command) : apply(timeMs, command);
     }
 
     /// A command of an entry that may have come before.
-    private Applied<PublishReply> applyOnce(long timeMs, QueueCommand command) {
-        PublishReply before = senders.answered();
-        if (before != null) {
+    private Applied<PublishReply> applyDeduplicated(long timeMs, QueueCommand command) {
+        PublishReply originalReply = proposalDeduplicator.replyIfSkipped();
+        if (originalReply != null) {
             if (command instanceof CommitHeld repeated) {
                 held.take(repeated);
             }
-            return Applied.of(before);
+            return Applied.of(originalReply);
         }
         Applied<PublishReply> applied = apply(timeMs, command);
-        senders.happened(applied.reply());
+        proposalDeduplicator.recordReply(applied.reply());
         return applied;
     }
 
     private Applied<PublishReply> apply(long timeMs, QueueCommand command) {
         return switch (command) {
             case Publish publish -> publish(timeMs, publish, null);
-            case Chunk(long part, long upload, long address, int bytes) -> {
-                large.chunk(timeMs, part, upload, address, bytes);
+            case Chunk(long process, long upload, long address, int bytes) -> {
+                chunkedBodies.addChunk(timeMs, process, upload, address, bytes);
                 yield STORED;
             }
             case PublishChunked publish -> publishChunked(timeMs, publish, null);
-            case Once once -> once(timeMs, once);
+            case Once once -> publishOnce(timeMs, once);
             case Settle(long queue, long[] ranges) -> settle(queue, ranges);
-            case Return(long queue, long[] sequences) -> comeBack(queue, sequences);
+            case Return(long queue, long[] sequences) -> countReturns(queue, sequences);
             case Reserve(long queue, long upTo) -> reserve(queue, upTo);
             case Truncate(long queue, long upTo) -> truncate(queue, upTo);
             case Open(long queue, long rejectLength, long rejectBytes) ->
@@ -244,8 +244,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             case Delete(long queue) -> delete(queue);
             case OpenDelayed(long queue) -> openDelayed(queue);
             case SettleDelayed(long queue, long[] keys) -> settleDelayed(queue, keys);
-            case Held one -> {
-                held.add(timeMs, one);
+            case Held heldCommand -> {
+                held.add(timeMs, heldCommand);
                 yield STORED;
             }
             case CommitHeld commit -> commit(timeMs, commit);
@@ -255,13 +255,13 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     private static final Applied<PublishReply> STORED = Applied.of(PublishReply.STORED);
-    private static final Applied<PublishReply> REFUSED = Applied.of(PublishReply.REFUSED);
+    private static final Applied<PublishReply> REJECTED = Applied.of(PublishReply.REJECTED);
 
     private static final Applied<PublishReply> INCOMPLETE = Applied.of(PublishReply.INCOMPLETE);
 
-    private static final long[] NO_PIECES = new long[0];
+    private static final long[] NO_CHUNKS = new long[0];
 
-    private Applied<PublishReply> once(long timeMs, Once once) {
+    private Applied<PublishReply> publishOnce(long timeMs, Once once) {
         return switch (once.publish()) {
             case Publish publish -> publish(timeMs, publish, once);
             case PublishChunked publish -> publishChunked(timeMs, publish, once);
@@ -270,104 +270,104 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     private Applied<PublishReply> publish(long timeMs, Publish publish, @Nullable Once once) {
-        return publish(timeMs, publish, once, NO_PIECES) >= 0 ? STORED : REFUSED;
+        return publish(timeMs, publish, once, NO_CHUNKS) >= 0 ? STORED : REJECTED;
     }
 
     /// The number of queues that took it, or the negative of one more than that if one refused it.
     ///
     /// @param once who published it as what, if its publisher numbers its messages
-    private int publish(long timeMs, Publish publish, @Nullable Once once, long[] pieces) {
-        boolean everywhere = true;
+    private int publish(long timeMs, Publish publish, @Nullable Once once, long[] chunks) {
+        boolean allStored = true;
         int stored = 0;
         long[] targets = publish.targets();
         long expiresMs = publish.ttlMs() < 0 ? -1 : timeMs + publish.ttlMs();
-        Entry entry =
-                new Entry(
+        QueueEntry entry =
+                new QueueEntry(
                         publish.address(), publish.bytes(), publish.bodyBytes(), timeMs, expiresMs);
         for (int i = 0; i < targets.length; i += 2) {
             QueueState queue = queues.get(targets[i]);
-            if (once != null && windows.has(targets[i], once.publisher(), once.sequence())) {
-                duplicate(targets[i]);
+            if (once != null && publishDeduplicator.has(targets[i], once.publisher(), once.sequence())) {
+                countDuplicate(targets[i]);
                 continue;
             }
             if (queue == null) {
-                stored += delay(targets[i], publish, once, timeMs);
+                stored += addDelayed(targets[i], publish, once, timeMs);
                 continue;
             }
-            if (queue.refuses(publish.bodyBytes())) {
-                everywhere = false;
+            if (queue.wouldReject(publish.bodyBytes())) {
+                allStored = false;
                 if (listener != null) {
-                    refused.add(new Refused(queue.id, entry, pieces));
+                    rejected.add(new RejectedMessage(queue.id, entry, chunks));
                 }
             } else {
                 queue.add((int) targets[i + 1], entry);
                 changed.put(queue.id, queue);
-                note(queue.id, once, timeMs);
+                recordSequence(queue.id, once, timeMs);
                 stored++;
             }
         }
-        return everywhere ? stored : -stored - 1;
+        return allStored ? stored : -stored - 1;
     }
 
     /// The queue has the message: what comes again is a duplicate.
-    private void note(long queue, @Nullable Once once, long timeMs) {
+    private void recordSequence(long queue, @Nullable Once once, long timeMs) {
         if (once != null) {
-            windows.add(queue, once.publisher(), once.sequence(), timeMs);
+            publishDeduplicator.add(queue, once.publisher(), once.sequence(), timeMs);
         }
     }
 
-    private void duplicate(long id) {
+    private void countDuplicate(long id) {
         QueueState queue = queues.get(id);
         if (queue != null) {
             queue.duplicates++;
             changed.put(id, queue);
         }
-        DelayedState delayed = delays.get(id);
+        DelayedExchangeState delayed = delayedExchanges.get(id);
         if (delayed != null) {
             delayed.duplicates++;
-            changedDelays.put(id, delayed);
+            changedExchanges.put(id, delayed);
         }
     }
 
     /// The number of delayed exchanges of that id, which is 1 or 0.
-    private int delay(long id, Publish publish, @Nullable Once once, long timeMs) {
-        DelayedState delayed = delays.get(id);
+    private int addDelayed(long id, Publish publish, @Nullable Once once, long timeMs) {
+        DelayedExchangeState delayed = delayedExchanges.get(id);
         if (delayed == null) {
             return 0;
         }
         long dueMs = timeMs + Math.max(0, publish.ttlMs());
         // A delay may be as long as a number can say.
         dueMs = dueMs < timeMs ? Long.MAX_VALUE : dueMs;
-        delayed.add(new Pending(dueMs, publish.address(), publish.bytes(), publish.bodyBytes()));
-        changedDelays.put(id, delayed);
-        note(id, once, timeMs);
+        delayed.add(new DelayedMessage(dueMs, publish.address(), publish.bytes(), publish.bodyBytes()));
+        changedExchanges.put(id, delayed);
+        recordSequence(id, once, timeMs);
         return 1;
     }
 
     private Applied<PublishReply> openDelayed(long id) {
-        DelayedState delayed =
-                delays.computeIfAbsent(
-                        id, i -> new DelayedState(i, delayedShape, blocksOf(i), large));
-        changedDelays.put(id, delayed);
+        DelayedExchangeState delayed =
+                delayedExchanges.computeIfAbsent(
+                        id, i -> new DelayedExchangeState(i, delayedShape, blockStoreOf(i), chunkedBodies));
+        changedExchanges.put(id, delayed);
         return STORED;
     }
 
     private Applied<PublishReply> settleDelayed(long id, long[] keys) {
-        DelayedState delayed = delays.get(id);
+        DelayedExchangeState delayed = delayedExchanges.get(id);
         if (delayed != null) {
             for (int i = 0; i < keys.length; i += 2) {
                 delayed.settle(keys[i], keys[i + 1]);
             }
-            changedDelays.put(id, delayed);
+            changedExchanges.put(id, delayed);
         }
         return STORED;
     }
 
     private Applied<PublishReply> publishChunked(
             long timeMs, PublishChunked publish, @Nullable Once once) {
-        long[] pieces = large.complete(publish.part(), publish.upload(), publish.chunks());
-        if (pieces == null) {
-            return REFUSED;
+        long[] chunks = chunkedBodies.complete(publish.part(), publish.upload(), publish.chunks());
+        if (chunks == null) {
+            return REJECTED;
         }
         int stored =
                 publish(
@@ -379,12 +379,12 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                                 publish.ttlMs(),
                                 publish.targets()),
                         once,
-                        pieces);
+                        chunks);
         int queuesWithIt = stored >= 0 ? stored : -stored - 1;
         if (queuesWithIt > 0) {
-            large.put(publish.address(), queuesWithIt, pieces);
+            chunkedBodies.put(publish.address(), queuesWithIt, chunks);
         }
-        return stored >= 0 ? STORED : REFUSED;
+        return stored >= 0 ? STORED : REJECTED;
     }
 
     private Applied<PublishReply> commit(long timeMs, CommitHeld commit) {
@@ -392,23 +392,23 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         if (commands == null || !commands.stream().allMatch(this::isComplete)) {
             return INCOMPLETE;
         }
-        boolean everywhere = true;
+        boolean allStored = true;
         for (QueueCommand command : commands) {
-            everywhere &= apply(timeMs, command).reply() == PublishReply.STORED;
+            allStored &= apply(timeMs, command).reply() == PublishReply.STORED;
         }
-        return everywhere ? STORED : REFUSED;
+        return allStored ? STORED : REJECTED;
     }
 
     private boolean isComplete(QueueCommand command) {
         QueueCommand published = command instanceof Once once ? once.publish() : command;
         return !(published instanceof PublishChunked publish)
-                || large.isComplete(publish.part(), publish.upload(), publish.chunks());
+                || chunkedBodies.isComplete(publish.part(), publish.upload(), publish.chunks());
     }
 
     /// Address and bytes of each piece of a large message's body in turn.
-    public long[] piecesOf(Entry entry) {
+    public long[] chunksOf(QueueEntry entry) {
         return Check.present(
-                large.pieces(entry.address()), "the large message at %d", entry.address());
+                chunkedBodies.chunks(entry.address()), "the large message at %d", entry.address());
     }
 
     private Applied<PublishReply> settle(long id, long[] ranges) {
@@ -431,14 +431,14 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         return STORED;
     }
 
-    private Applied<PublishReply> comeBack(long id, long[] sequences) {
+    private Applied<PublishReply> countReturns(long id, long[] sequences) {
         QueueState queue = queues.get(id);
         if (queue != null) {
             for (long sequence : sequences) {
-                Lane lane = queue.laneOf(sequence);
-                long number = Sequences.number(sequence);
-                if (lane.nextLive(number) == number && number < lane.tail) {
-                    lane.returns.merge(number, 1, Integer::sum);
+                PriorityLevel level = queue.levelOf(sequence);
+                long number = MessageSequence.number(sequence);
+                if (level.nextLive(number) == number && number < level.tail) {
+                    level.returnCounts.merge(number, 1, Integer::sum);
                 }
             }
         }
@@ -448,8 +448,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private Applied<PublishReply> reserve(long id, long upTo) {
         QueueState queue = queues.get(id);
         if (queue != null) {
-            Lane lane = queue.laneOf(upTo);
-            lane.reserved = Math.max(lane.reserved, Sequences.number(upTo));
+            PriorityLevel level = queue.levelOf(upTo);
+            level.reserved = Math.max(level.reserved, MessageSequence.number(upTo));
             changed.put(id, queue);
         }
         return STORED;
@@ -458,7 +458,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private Applied<PublishReply> open(long id, long rejectLength, long rejectBytes) {
         QueueState queue = queues.get(id);
         if (queue == null) {
-            queue = new QueueState(id, rejectLength, rejectBytes, blocksOf(id), memory, large);
+            queue = new QueueState(id, rejectLength, rejectBytes, blockStoreOf(id), memory, chunkedBodies);
             queues.put(id, queue);
         } else {
             queue.rejectLength = rejectLength;
@@ -471,29 +471,29 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private Applied<PublishReply> delete(long id) {
         QueueState queue = queues.remove(id);
         if (queue != null) {
-            queue.lanes.values().forEach(Lane::drop);
+            queue.levels.values().forEach(PriorityLevel::drop);
             changed.remove(id);
             deleted.add(id);
         }
-        DelayedState delayed = delays.remove(id);
+        DelayedExchangeState delayed = delayedExchanges.remove(id);
         if (delayed != null) {
             delayed.drop();
-            changedDelays.remove(id);
+            changedExchanges.remove(id);
         }
-        windows.forget(id);
+        publishDeduplicator.removeQueue(id);
         return STORED;
     }
 
     /// Each call looks at some queues in turn, as long as memory is short: those that keep what they took when it was not.
     private void shrinkSome() {
-        if (memory.level() == QueueMemory.Level.PLENTY) {
+        if (memory.pressure() == QueueMemory.Pressure.NORMAL) {
             return;
         }
-        for (int left = SHRUNK_AT_ONCE; left > 0; left--) {
-            Map.Entry<Long, QueueState> next = queues.higherEntry(shrunk);
-            shrunk = next == null ? Long.MIN_VALUE : next.getKey();
+        for (int left = QUEUES_PER_SHRINK; left > 0; left--) {
+            Map.Entry<Long, QueueState> next = queues.higherEntry(lastShrunkQueue);
+            lastShrunkQueue = next == null ? Long.MIN_VALUE : next.getKey();
             if (next != null) {
-                next.getValue().lanes.values().forEach(Lane::shrink);
+                next.getValue().levels.values().forEach(PriorityLevel::shrink);
             }
         }
     }
@@ -501,29 +501,29 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     @Override
     public void publish(long appliedOffset) {
         shrinkSome();
-        QueueListener told = listener;
-        if (told != null && restored) {
-            told.restored(queues.values());
-        } else if (told != null
+        QueueStateListener target = listener;
+        if (target != null && restored) {
+            target.onRestored(queues.values());
+        } else if (target != null
                 && (!changed.isEmpty()
-                        || !changedDelays.isEmpty()
+                        || !changedExchanges.isEmpty()
                         || !deleted.isEmpty()
-                        || !refused.isEmpty())) {
-            told.delayed(changedDelays.values());
-            told.refused(refused);
-            told.applied(changed.values(), deleted);
+                        || !rejected.isEmpty())) {
+            target.onDelayedExchangesChanged(changedExchanges.values());
+            target.onPublishesRejected(rejected);
+            target.onApplied(changed.values(), deleted);
         }
         restored = false;
-        refused.clear();
+        rejected.clear();
         changed.clear();
-        changedDelays.clear();
+        changedExchanges.clear();
         deleted.clear();
     }
 
     @Override
     public void snapshot(SnapshotSink sink) {
         store.sync();
-        QueueSnapshot.write(queues, large, delays, windows, held, senders, sink, true);
+        QueueSnapshot.write(queues, chunkedBodies, delayedExchanges, publishDeduplicator, held, proposalDeduplicator, sink, true);
     }
 
     @Override
@@ -538,34 +538,34 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        queues.values().forEach(queue -> queue.lanes.values().forEach(Lane::forget));
+        queues.values().forEach(queue -> queue.levels.values().forEach(PriorityLevel::releaseHeap));
         queues.clear();
-        large.clear();
-        delays.clear();
-        windows.clear();
+        chunkedBodies.clear();
+        delayedExchanges.clear();
+        publishDeduplicator.clear();
         held.clear();
-        senders.clear();
+        proposalDeduplicator.clear();
         QueueSnapshot.read(
                 version,
                 section,
                 queues,
-                large,
-                delays,
-                windows,
+                chunkedBodies,
+                delayedExchanges,
+                publishDeduplicator,
                 held,
-                senders,
+                proposalDeduplicator,
                 delayedShape,
-                this::blocksOf,
+                this::blockStoreOf,
                 memory);
         List<Long> handles = new ArrayList<>();
         for (QueueState queue : queues.values()) {
-            queue.lanes.values().forEach(lane -> lane.index.handles(handles::add));
+            queue.levels.values().forEach(level -> level.index.forEachHandle(handles::add));
         }
-        delays.values().forEach(delayed -> delayed.handles(handles::add));
+        delayedExchanges.values().forEach(delayed -> delayed.forEachHandle(handles::add));
         store.onRestored(handles);
-        refused.clear();
+        rejected.clear();
         changed.clear();
-        changedDelays.clear();
+        changedExchanges.clear();
         deleted.clear();
         restored = true;
     }
@@ -577,6 +577,6 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public long digest() {
-        return QueueSnapshot.digest(queues, large, delays, windows, held, senders);
+        return QueueSnapshot.digest(queues, chunkedBodies, delayedExchanges, publishDeduplicator, held, proposalDeduplicator);
     }
 }

@@ -11,34 +11,34 @@ public final class QueueMemory {
     /// As if the heap had no end.
     static final QueueMemory UNBOUNDED = new QueueMemory(Long.MAX_VALUE / 4);
 
-    private final long enough;
+    private final long budgetBytes;
     private final AtomicLong used = new AtomicLong();
 
     /// How much of the heap there is.
-    public enum Level {
+    public enum Pressure {
         /// Each queue may keep a few blocks.
-        PLENTY,
+        NORMAL,
         /// More is taken than was meant for all of them: each keeps what came last.
-        SHORT,
+        HIGH,
         /// More than twice that: each keeps next to nothing.
-        SCARCE
+        CRITICAL
     }
 
     /// @param enough bytes that queues may take before they keep less
-    public QueueMemory(long enough) {
-        this.enough = enough;
+    public QueueMemory(long budgetBytes) {
+        this.budgetBytes = budgetBytes;
     }
 
     public void add(long bytes) {
         used.addAndGet(bytes);
     }
 
-    public Level level() {
-        long present = used.get();
-        if (present <= enough) {
-            return Level.PLENTY;
+    public Pressure pressure() {
+        long current = used.get();
+        if (current <= budgetBytes) {
+            return Pressure.NORMAL;
         }
-        return present <= 2 * enough ? Level.SHORT : Level.SCARCE;
+        return current <= 2 * budgetBytes ? Pressure.HIGH : Pressure.CRITICAL;
     }
 
     /// Bytes that they take now.

@@ -29,86 +29,86 @@ final class QueueSnapshot {
     private static final int BUFFER_BYTES = 64 << 10;
 
     /// Since which blocks may have fewer entries than before.
-    private static final int WITH_SHORT_BLOCKS = 4;
+    private static final int VARIABLE_BLOCKS_VERSION = 4;
 
     /// Entries of a block in version 3.
-    private static final int BLOCK_BEFORE = 1024;
+    private static final int V3_BLOCK_ENTRIES = 1024;
 
     private QueueSnapshot() {}
 
     /// @param named whether blocks in the store are named, instead of written with what they hold
     static void write(
             TreeMap<Long, QueueState> queues,
-            LargeBodies large,
-            TreeMap<Long, DelayedState> delays,
-            SequenceWindows windows,
+            ChunkedBodyIndex chunkedBodies,
+            TreeMap<Long, DelayedExchangeState> delayedExchanges,
+            PublishDeduplicator publishDeduplicator,
             HeldCommands held,
-            Senders senders,
+            ProposalDeduplicator proposalDeduplicator,
             SnapshotSink sink,
-            boolean named) {
+            boolean byHandle) {
         Writer out = new Writer(sink);
         out.put(queues.size());
         for (QueueState queue : queues.values()) {
             out.put(queue.id);
             out.put(queue.rejectLength);
             out.put(queue.rejectBytes);
-            out.put(queue.lanes.size());
-            queue.lanes.forEach((number, lane) -> lane(number, lane, out, named));
+            out.put(queue.levels.size());
+            queue.levels.forEach((number, level) -> level(number, level, out, byHandle));
         }
         out.flush();
-        large.write(sink);
-        DelayedSnapshot.write(delays, out, named);
-        windows.write(out);
+        chunkedBodies.write(sink);
+        DelayedExchangeSnapshot.write(delayedExchanges, out, byHandle);
+        publishDeduplicator.write(out);
         held.write(out);
-        senders.write(out);
+        proposalDeduplicator.write(out);
         out.flush();
     }
 
-    private static void lane(int number, Lane lane, Writer out, boolean named) {
+    private static void level(int number, PriorityLevel level, Writer out, boolean byHandle) {
         out.put(number);
-        out.put(lane.floor);
-        out.put(lane.tail);
-        out.put(lane.reserved);
-        out.put(lane.live);
-        out.put(lane.bytes);
-        out.put(lane.stored);
-        out.put(lane.settled.size());
-        lane.settled.forEach(
+        out.put(level.floor);
+        out.put(level.tail);
+        out.put(level.reserved);
+        out.put(level.live);
+        out.put(level.bytes);
+        out.put(level.storedBytes);
+        out.put(level.settled.size());
+        level.settled.forEach(
                 (first, last) -> {
                     out.put(first);
                     out.put(last);
                 });
-        out.put(lane.returns.size());
-        lane.returns.forEach(
+        out.put(level.returnCounts.size());
+        level.returnCounts.forEach(
                 (message, count) -> {
                     out.put(message);
                     out.put(count);
                 });
-        for (long n = lane.floor; n < lane.tail; ) {
-            long handle = named ? lane.index.handleOf(n) : 0;
-            long end = lane.index.blockEnd(n);
+        for (long n = level.floor; n < level.tail; ) {
+            long handle = byHandle ? level.index.handleOf(n) : 0;
+            long end = level.index.blockEnd(n);
             // Blocks in the heap are one: where they begin differs by member.
-            while (handle == 0 && end < lane.tail && !(named && lane.index.handleOf(end) != 0)) {
-                end = lane.index.blockEnd(end);
+            while (handle == 0 && end < level.tail && !(byHandle && level.index.handleOf(end) != 0)) {
+                end = level.index.blockEnd(end);
             }
-            if (named) {
+            if (byHandle) {
                 out.put(handle);
             }
             if (handle == 0) {
-                if (named) {
+                if (byHandle) {
                     out.put(end);
                 }
                 for (long i = n; i < end; i++) {
-                    entry(lane.index.get(i), out);
+                    entry(level.index.get(i), out);
                 }
             } else {
-                out.put(lane.index.blockStart(n));
+                out.put(level.index.blockStart(n));
                 out.put(end);
-                EntryIndex.Summary summary = lane.index.summaryOf(n);
+                EntryIndex.Summary summary = level.index.summaryOf(n);
                 out.put(summary.lastMs);
                 out.put(summary.bytes);
-                out.put(summary.stored);
-                out.put(summary.large);
+                out.put(summary.storedBytes);
+                out.put(summary.chunked);
                 out.put(summary.lowest);
                 out.put(summary.highest);
                 out.put(summary.unordered ? 1 : 0);
@@ -117,7 +117,7 @@ final class QueueSnapshot {
         }
     }
 
-    private static void entry(Entry entry, Writer out) {
+    private static void entry(QueueEntry entry, Writer out) {
         out.put(entry.address());
         out.put((long) entry.bytes() << 32 | entry.bodyBytes());
         out.put(entry.timeMs());
@@ -128,11 +128,11 @@ final class QueueSnapshot {
             int version,
             ByteBuffer in,
             TreeMap<Long, QueueState> queues,
-            LargeBodies large,
-            TreeMap<Long, DelayedState> delays,
-            SequenceWindows windows,
+            ChunkedBodyIndex chunkedBodies,
+            TreeMap<Long, DelayedExchangeState> delayedExchanges,
+            PublishDeduplicator publishDeduplicator,
             HeldCommands held,
-            Senders senders,
+            ProposalDeduplicator proposalDeduplicator,
             Timers.Sizing delayedShape,
             LongFunction<BlockStore> stores,
             QueueMemory memory) {
@@ -140,94 +140,94 @@ final class QueueSnapshot {
             return;
         }
         Check.that(
-                version >= WITH_SHORT_BLOCKS - 1 && version <= VERSION,
+                version >= VARIABLE_BLOCKS_VERSION - 1 && version <= VERSION,
                 "a snapshot of queues of version %d, this node reads %d",
                 version,
                 VERSION);
         for (long left = in.getLong(); left > 0; left--) {
             long id = in.getLong();
             BlockStore store = stores.apply(id);
-            QueueState queue = new QueueState(id, in.getLong(), in.getLong(), store, memory, large);
-            for (long lanes = in.getLong(); lanes > 0; lanes--) {
+            QueueState queue = new QueueState(id, in.getLong(), in.getLong(), store, memory, chunkedBodies);
+            for (long levels = in.getLong(); levels > 0; levels--) {
                 int number = (int) in.getLong();
-                Lane lane = lane(version, in, new Lane(store, memory, large));
-                queue.lanes.put(number, lane);
-                queue.messages += lane.live;
-                queue.bytes += lane.bytes;
+                PriorityLevel level = level(version, in, new PriorityLevel(store, memory, chunkedBodies));
+                queue.levels.put(number, level);
+                queue.messages += level.live;
+                queue.bytes += level.bytes;
             }
             queues.put(queue.id, queue);
         }
-        large.read(in);
-        DelayedSnapshot.read(in, delays, delayedShape, stores, large);
-        windows.read(in);
+        chunkedBodies.read(in);
+        DelayedExchangeSnapshot.read(in, delayedExchanges, delayedShape, stores, chunkedBodies);
+        publishDeduplicator.read(in);
         held.read(in);
         if (version == VERSION) {
-            senders.read(in);
+            proposalDeduplicator.read(in);
         }
     }
 
-    private static Lane lane(int version, ByteBuffer in, Lane lane) {
-        lane.floor = in.getLong();
-        lane.tail = in.getLong();
-        lane.reserved = in.getLong();
-        lane.live = in.getLong();
-        lane.bytes = in.getLong();
-        lane.stored = in.getLong();
+    private static PriorityLevel level(int version, ByteBuffer in, PriorityLevel level) {
+        level.floor = in.getLong();
+        level.tail = in.getLong();
+        level.reserved = in.getLong();
+        level.live = in.getLong();
+        level.bytes = in.getLong();
+        level.storedBytes = in.getLong();
         for (long left = in.getLong(); left > 0; left--) {
-            lane.settled.put(in.getLong(), in.getLong());
+            level.settled.put(in.getLong(), in.getLong());
         }
         for (long left = in.getLong(); left > 0; left--) {
-            lane.returns.put(in.getLong(), (int) in.getLong());
+            level.returnCounts.put(in.getLong(), (int) in.getLong());
         }
-        for (long n = lane.floor; n < lane.tail; ) {
+        for (long n = level.floor; n < level.tail; ) {
             long handle = in.getLong();
-            long first = n / BLOCK_BEFORE * BLOCK_BEFORE;
-            long end = Math.min(lane.tail, first + BLOCK_BEFORE);
-            if (version >= WITH_SHORT_BLOCKS) {
+            long first = n / V3_BLOCK_ENTRIES * V3_BLOCK_ENTRIES;
+            long end = Math.min(level.tail, first + V3_BLOCK_ENTRIES);
+            if (version >= VARIABLE_BLOCKS_VERSION) {
                 first = handle == 0 ? n : in.getLong();
                 end = in.getLong();
             }
             if (handle != 0) {
-                EntryIndex.Summary summary = lane.index.addStored(first, end, handle);
+                EntryIndex.Summary summary = level.index.addStored(first, end, handle);
                 summary.lastMs = in.getLong();
                 summary.bytes = in.getLong();
-                summary.stored = in.getLong();
-                summary.large = in.getLong();
+                summary.storedBytes = in.getLong();
+                summary.chunked = in.getLong();
                 summary.lowest = in.getLong();
                 summary.highest = in.getLong();
                 summary.unordered = in.getLong() != 0;
-                lane.index.summarized(summary);
+                level.index.onSummaryRestored(summary);
             } else {
                 for (long i = n; i < end; i++) {
-                    lane.index.restore(i, entry(in));
+                    level.index.restore(i, entry(in));
                 }
             }
             n = end;
         }
-        return lane;
+        return level;
     }
 
-    private static Entry entry(ByteBuffer in) {
+    private static QueueEntry entry(ByteBuffer in) {
         long address = in.getLong();
         long sizes = in.getLong();
-        return new Entry(address, (int) (sizes >>> 32), (int) sizes, in.getLong(), in.getLong());
+        return new QueueEntry(address, (int) (sizes >>> 32), (int) sizes, in.getLong(), in.getLong());
     }
 
     static long digest(
             Map<Long, QueueState> queues,
-            LargeBodies large,
-            TreeMap<Long, DelayedState> delays,
-            SequenceWindows windows,
+            ChunkedBodyIndex chunkedBodies,
+            TreeMap<Long, DelayedExchangeState> delayedExchanges,
+            PublishDeduplicator publishDeduplicator,
             HeldCommands held,
-            Senders senders) {
+            ProposalDeduplicator proposalDeduplicator) {
         CRC32C crc = new CRC32C();
         write(
                 new TreeMap<>(queues),
-                large,
-                delays,
-                windows,
+                chunkedBodies,
+                delayedExchanges,
+                publishDeduplicator,
                 held,
-                senders,
+                proposalDeduplicator,
                 bytes -> crc.update(bytes.duplicate()),
                 false);
         return crc.getValue();

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.state;
 
 import io.mainstay.kernel.blocks.BlockStore;
-import io.mainstay.messaging.queue.command.Sequences;
+import io.mainstay.messaging.queue.command.MessageSequence;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +13,10 @@ public final class QueueState {
     final long id;
     private final BlockStore store;
     private final QueueMemory memory;
-    private final LargeBodies large;
+    private final ChunkedBodyIndex chunkedBodies;
     long rejectLength;
     long rejectBytes;
-    final TreeMap<Integer, Lane> lanes = new TreeMap<>();
+    final TreeMap<Integer, PriorityLevel> levels = new TreeMap<>();
     long messages;
     long bytes;
 
@@ -29,10 +29,10 @@ public final class QueueState {
             long rejectBytes,
             BlockStore store,
             QueueMemory memory,
-            LargeBodies large) {
+            ChunkedBodyIndex chunkedBodies) {
         this.store = store;
         this.memory = memory;
-        this.large = large;
+        this.chunkedBodies = chunkedBodies;
         this.id = id;
         this.rejectLength = rejectLength;
         this.rejectBytes = rejectBytes;
@@ -69,49 +69,49 @@ public final class QueueState {
     }
 
     /// The lane, if a message ever came to it.
-    public @Nullable Lane lane(int number) {
-        return lanes.get(number);
+    public @Nullable PriorityLevel level(int number) {
+        return levels.get(number);
     }
 
     /// Lanes by number, the most urgent last.
-    public Iterable<Integer> laneNumbers() {
-        return lanes.keySet();
+    public Iterable<Integer> priorities() {
+        return levels.keySet();
     }
 
-    public Lane laneOf(long sequence) {
-        return laneNumbered(Sequences.lane(sequence));
+    public PriorityLevel levelOf(long sequence) {
+        return getOrCreateLevel(MessageSequence.priority(sequence));
     }
 
-    private Lane laneNumbered(int lane) {
-        return lanes.computeIfAbsent(lane, number -> new Lane(store, memory, large));
+    private PriorityLevel getOrCreateLevel(int level) {
+        return levels.computeIfAbsent(level, number -> new PriorityLevel(store, memory, chunkedBodies));
     }
 
-    boolean refuses(int bodyBytes) {
+    boolean wouldReject(int bodyBytes) {
         return rejectLength >= 0 && messages >= rejectLength
                 || rejectBytes >= 0 && bytes + bodyBytes > rejectBytes;
     }
 
-    void add(int lane, Entry entry) {
-        laneNumbered(lane).add(entry);
+    void add(int level, QueueEntry entry) {
+        getOrCreateLevel(level).add(entry);
         messages++;
         bytes += entry.bodyBytes();
     }
 
     void settle(long first, long last) {
-        Lane lane = laneOf(first);
-        counted(lane, () -> lane.settle(Sequences.number(first), Sequences.number(last)));
+        PriorityLevel level = levelOf(first);
+        updateTotals(level, () -> level.settle(MessageSequence.number(first), MessageSequence.number(last)));
     }
 
     void truncate(long upTo) {
-        Lane lane = laneOf(upTo);
-        counted(lane, () -> lane.truncate(Sequences.number(upTo)));
+        PriorityLevel level = levelOf(upTo);
+        updateTotals(level, () -> level.truncate(MessageSequence.number(upTo)));
     }
 
-    private void counted(Lane lane, Runnable change) {
-        long messagesBefore = lane.live;
-        long bytesBefore = lane.bytes;
+    private void updateTotals(PriorityLevel level, Runnable change) {
+        long messagesBefore = level.live;
+        long bytesBefore = level.bytes;
         change.run();
-        messages -= messagesBefore - lane.live;
-        bytes -= bytesBefore - lane.bytes;
+        messages -= messagesBefore - level.live;
+        bytes -= bytesBefore - level.bytes;
     }
 }

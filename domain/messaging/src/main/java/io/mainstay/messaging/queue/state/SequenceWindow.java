@@ -37,14 +37,14 @@ final class SequenceWindow {
 
     void add(long sequence) {
         if (sequence > highest) {
-            forget(sequence);
+            clearUpTo(sequence);
             highest = sequence;
         }
         bits[word(sequence)] |= bit(sequence);
     }
 
     /// The places of what is above the highest until now were those of lower ones.
-    private void forget(long upTo) {
+    private void clearUpTo(long upTo) {
         if (upTo - Math.max(highest, 0) >= SIZE) {
             Arrays.fill(bits, 0);
             return;

@@ -11,10 +11,10 @@ public sealed interface TopologyCommand {
     /// Somebody asked for a change.
     ///
     /// @param node raft id of the node that was asked: queues that live with their connection or their node lie there
-    record Make(int node, TopologyChange change) implements TopologyCommand {}
+    record ApplyChange(int node, TopologyChange change) implements TopologyCommand {}
 
     /// Somebody asked for a durable queue that is to have one copy, on that node. What its arguments and policies said of that is decided before: they may change.
-    record DeclareThere(int node, TopologyChange.DeclareQueue queue) implements TopologyCommand {}
+    record DeclareSingleReplicaQueue(int node, TopologyChange.DeclareQueue queue) implements TopologyCommand {}
 
     /// The node has started: what belonged to its connections or was not to survive it (exclusive and non-durable queues) goes.
     ///

@@ -27,8 +27,8 @@ import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.api.VhostProfile;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
-import io.mainstay.messaging.topology.command.TopologyCommand.DeclareThere;
-import io.mainstay.messaging.topology.command.TopologyCommand.Make;
+import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
+import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.rules.QueueRules;
 
 import java.nio.ByteBuffer;
@@ -40,10 +40,10 @@ import java.util.List;
 public final class TopologyCommandCodec {
 
     /// The level since which a command names its node.
-    private static final int NODES = 2;
+    private static final int NODE_ID_LEVEL = 2;
 
     /// The level since which a virtual host has tags and a default queue type.
-    private static final int PROFILES = 2;
+    private static final int VHOST_PROFILE_LEVEL = 2;
 
     private static final int BOOT = 1;
     private static final int CONNECTION_CLOSED = 2;
@@ -65,23 +65,23 @@ public final class TopologyCommandCodec {
     private static final int DELETE_VHOST_LIMIT = 18;
     private static final int PUT_USER_LIMIT = 19;
     private static final int DELETE_USER_LIMIT = 20;
-    private static final int DECLARE_QUEUE_AT = 21;
-    private static final int BOOT_OF = 22;
+    private static final int DECLARE_NODE_LOCAL_QUEUE = 21;
+    private static final int BOOT_ALONE = 22;
     private static final int PUT_VHOST_PROFILE = 23;
-    private static final int BOOT_AMONG = 24;
-    private static final int DECLARE_QUEUE_THERE = 25;
+    private static final int BOOT_WITH_PEERS = 24;
+    private static final int DECLARE_SINGLE_REPLICA_QUEUE = 25;
 
     private TopologyCommandCodec() {}
 
     /// The level of a command's form, which goes to the log beside it.
     public static int levelOf(TopologyCommand command) {
         return switch (command) {
-            case Boot(int _, boolean alone) -> alone ? NODES : FormatLevel.AUTHORITIES;
-            case DeclareThere _ -> FormatLevel.TOOLS;
+            case Boot(int _, boolean alone) -> alone ? NODE_ID_LEVEL : FormatLevel.AUTHORITIES;
+            case DeclareSingleReplicaQueue _ -> FormatLevel.TOOLS;
             case ConnectionClosed _ -> FormatLevel.FIRST;
-            case Make(int _, PutVhost vhost) ->
-                    hasDescriptionOnly(vhost) ? FormatLevel.FIRST : PROFILES;
-            case Make(int _, TopologyChange change) -> isOfNode(change) ? NODES : FormatLevel.FIRST;
+            case ApplyChange(int _, PutVhost vhost) ->
+                    hasDescriptionOnly(vhost) ? FormatLevel.FIRST : VHOST_PROFILE_LEVEL;
+            case ApplyChange(int _, TopologyChange change) -> isNodeLocal(change) ? NODE_ID_LEVEL : FormatLevel.FIRST;
         };
     }
 
@@ -90,23 +90,23 @@ public final class TopologyCommandCodec {
                 .equals(VhostProfile.NONE.withDescription(vhost.profile().description()));
     }
 
-    private static boolean isOfNode(TopologyChange change) {
-        return change instanceof DeclareQueue queue && !QueueRules.durable(queue);
+    private static boolean isNodeLocal(TopologyChange change) {
+        return change instanceof DeclareQueue queue && !QueueRules.isDurable(queue);
     }
 
     public static ByteBuffer encode(TopologyCommand command) {
         TopologyFieldWriter out = new TopologyFieldWriter(256);
         switch (command) {
             case Boot(int node, boolean alone) ->
-                    out.number(alone ? BOOT_OF : BOOT_AMONG).number(node);
+                    out.number(alone ? BOOT_ALONE : BOOT_WITH_PEERS).number(node);
             case ConnectionClosed(String owner) -> out.number(CONNECTION_CLOSED).text(owner);
-            case DeclareThere(int node, DeclareQueue queue) -> {
-                out.number(DECLARE_QUEUE_THERE).number(node);
+            case DeclareSingleReplicaQueue(int node, DeclareQueue queue) -> {
+                out.number(DECLARE_SINGLE_REPLICA_QUEUE).number(node);
                 encode(out, queue);
             }
-            case Make(int node, TopologyChange change) -> {
-                if (isOfNode(change)) {
-                    out.number(DECLARE_QUEUE_AT).number(node);
+            case ApplyChange(int node, TopologyChange change) -> {
+                if (isNodeLocal(change)) {
+                    out.number(DECLARE_NODE_LOCAL_QUEUE).number(node);
                 }
                 encode(out, change);
             }
@@ -170,24 +170,24 @@ public final class TopologyCommandCodec {
             case PutVhostLimit l ->
                     out.number(PUT_VHOST_LIMIT)
                             .text(l.vhost())
-                            .text(l.limit().word())
+                            .text(l.limit().key())
                             .number(l.most());
             case DeleteVhostLimit l ->
-                    out.number(DELETE_VHOST_LIMIT).text(l.vhost()).text(l.limit().word());
+                    out.number(DELETE_VHOST_LIMIT).text(l.vhost()).text(l.limit().key());
             case PutUserLimit l ->
                     out.number(PUT_USER_LIMIT)
                             .text(l.user())
-                            .text(l.limit().word())
+                            .text(l.limit().key())
                             .number(l.most());
             case DeleteUserLimit l ->
-                    out.number(DELETE_USER_LIMIT).text(l.user()).text(l.limit().word());
+                    out.number(DELETE_USER_LIMIT).text(l.user()).text(l.limit().key());
         }
     }
 
-    private static VhostProfile profile(TopologyFieldReader in) {
+    private static VhostProfile readProfile(TopologyFieldReader in) {
         String description = in.text();
         List<String> tags = new ArrayList<>();
-        for (int left = in.count(); left > 0; left--) {
+        for (int remaining = in.count(); remaining > 0; remaining--) {
             tags.add(in.text());
         }
         String type = in.text();
@@ -195,14 +195,14 @@ public final class TopologyCommandCodec {
                 description, tags, type.isEmpty() ? null : QueueView.Type.valueOf(type));
     }
 
-    private static VhostLimit vhostLimit(TopologyFieldReader in) {
-        String word = in.text();
-        return Check.present(VhostLimit.of(word), "limit '%s' of a vhost", word);
+    private static VhostLimit readVhostLimit(TopologyFieldReader in) {
+        String key = in.text();
+        return Check.present(VhostLimit.of(key), "limit '%s' of a vhost", key);
     }
 
-    private static UserLimit userLimit(TopologyFieldReader in) {
-        String word = in.text();
-        return Check.present(UserLimit.of(word), "limit '%s' of a user", word);
+    private static UserLimit readUserLimit(TopologyFieldReader in) {
+        String key = in.text();
+        return Check.present(UserLimit.of(key), "limit '%s' of a user", key);
     }
 
     /// A failed check if the bytes are not a command.
@@ -215,22 +215,22 @@ public final class TopologyCommandCodec {
         TopologyCommand command =
                 switch (kind) {
                     case BOOT -> new Boot(TopologyCommand.FIRST_NODE);
-                    case BOOT_OF -> new Boot((int) in.number());
-                    case BOOT_AMONG -> new Boot((int) in.number(), false);
+                    case BOOT_ALONE -> new Boot((int) in.number());
+                    case BOOT_WITH_PEERS -> new Boot((int) in.number(), false);
                     case CONNECTION_CLOSED -> new ConnectionClosed(in.text());
-                    case DECLARE_QUEUE_THERE ->
-                            new DeclareThere(
+                    case DECLARE_SINGLE_REPLICA_QUEUE ->
+                            new DeclareSingleReplicaQueue(
                                     (int) in.number(),
-                                    (DeclareQueue) change((int) in.number(), in));
-                    case DECLARE_QUEUE_AT ->
-                            new Make((int) in.number(), change((int) in.number(), in));
-                    default -> new Make(TopologyCommand.FIRST_NODE, change(kind, in));
+                                    (DeclareQueue) readChange((int) in.number(), in));
+                    case DECLARE_NODE_LOCAL_QUEUE ->
+                            new ApplyChange((int) in.number(), readChange((int) in.number(), in));
+                    default -> new ApplyChange(TopologyCommand.FIRST_NODE, readChange(kind, in));
                 };
         Check.that(!in.hasMore(), "bytes behind topology command %d", kind);
         return command;
     }
 
-    private static TopologyChange change(int kind, TopologyFieldReader in) {
+    private static TopologyChange readChange(int kind, TopologyFieldReader in) {
         return switch (kind) {
             case DECLARE_EXCHANGE ->
                     new DeclareExchange(
@@ -251,7 +251,7 @@ public final class TopologyCommandCodec {
             case UNBIND ->
                     new Unbind(in.text(), in.text(), in.text(), in.flag(), in.text(), in.table());
             case PUT_VHOST -> new PutVhost(in.text(), in.text());
-            case PUT_VHOST_PROFILE -> new PutVhost(in.text(), profile(in));
+            case PUT_VHOST_PROFILE -> new PutVhost(in.text(), readProfile(in));
             case DELETE_VHOST -> new DeleteVhost(in.text());
             case PUT_PERMISSION ->
                     new PutPermission(in.text(), in.text(), in.text(), in.text(), in.text());
@@ -270,10 +270,10 @@ public final class TopologyCommandCodec {
                             in.table(),
                             in.flag());
             case DELETE_POLICY -> new DeletePolicy(in.text(), in.text(), in.flag());
-            case PUT_VHOST_LIMIT -> new PutVhostLimit(in.text(), vhostLimit(in), in.number());
-            case DELETE_VHOST_LIMIT -> new DeleteVhostLimit(in.text(), vhostLimit(in));
-            case PUT_USER_LIMIT -> new PutUserLimit(in.text(), userLimit(in), in.number());
-            case DELETE_USER_LIMIT -> new DeleteUserLimit(in.text(), userLimit(in));
+            case PUT_VHOST_LIMIT -> new PutVhostLimit(in.text(), readVhostLimit(in), in.number());
+            case DELETE_VHOST_LIMIT -> new DeleteVhostLimit(in.text(), readVhostLimit(in));
+            case PUT_USER_LIMIT -> new PutUserLimit(in.text(), readUserLimit(in), in.number());
+            case DELETE_USER_LIMIT -> new DeleteUserLimit(in.text(), readUserLimit(in));
             default -> throw new Check.InvariantViolation("topology command " + kind);
         };
     }

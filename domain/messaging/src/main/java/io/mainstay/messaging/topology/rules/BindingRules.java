@@ -3,8 +3,8 @@ package io.mainstay.messaging.topology.rules;
 import io.mainstay.messaging.api.ExchangeView.Routing;
 import io.mainstay.messaging.api.TopologyChange.Bind;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Refused;
-import io.mainstay.messaging.message.FieldTypes;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.message.FieldTypeNames;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,42 +14,42 @@ import java.util.Set;
 public final class BindingRules {
 
     private static final int MAX_WEIGHT = 10_000;
-    private static final Set<String> MATCHES = Set.of("all", "any", "all-with-x", "any-with-x");
+    private static final Set<String> MATCH_MODES = Set.of("all", "any", "all-with-x", "any-with-x");
 
     private BindingRules() {}
 
     /// `null` if nothing is wrong.
-    public static @Nullable Refused refusal(Routing routing, Bind wish) {
-        String wrong =
+    public static @Nullable Rejected validate(Routing routing, Bind request) {
+        String error =
                 switch (routing) {
-                    case HEADERS -> wrongMatch(wish.arguments().get("x-match"));
-                    case CONSISTENT_HASH -> wrongWeight(wish.routingKey());
+                    case HEADERS -> validateMatch(request.arguments().get("x-match"));
+                    case CONSISTENT_HASH -> validateWeight(request.routingKey());
                     case DIRECT, FANOUT, TOPIC -> null;
                 };
-        return wrong == null ? null : new Refused(Reason.PRECONDITION_FAILED, wrong);
+        return error == null ? null : new Rejected(Reason.PRECONDITION_FAILED, error);
     }
 
     /// Buckets of a binding to an exchange with consistent hashing: 1 to 10,000.
     public static int weight(String routingKey) {
-        Integer weight = integer(routingKey);
+        Integer weight = parseInteger(routingKey);
         return weight == null ? 1 : Math.clamp(weight, 1, MAX_WEIGHT);
     }
 
-    private static @Nullable String wrongMatch(@Nullable Object match) {
-        if (match == null || (match instanceof String text && MATCHES.contains(text))) {
+    private static @Nullable String validateMatch(@Nullable Object match) {
+        if (match == null || (match instanceof String text && MATCH_MODES.contains(text))) {
             return null;
         }
         return match instanceof String
                 ? "Invalid x-match field value %s; expected all, any, all-with-x, or any-with-x"
-                        .formatted(FieldWords.term(match))
+                        .formatted(FieldValueFormatter.formatAsTerm(match))
                 : "Invalid x-match field type %s (value %s); expected longstr"
-                        .formatted(FieldTypes.name(match), FieldWords.term(match));
+                        .formatted(FieldTypeNames.name(match), FieldValueFormatter.formatAsTerm(match));
     }
 
-    private static @Nullable String wrongWeight(String routingKey) {
-        Integer weight = integer(routingKey);
+    private static @Nullable String validateWeight(String routingKey) {
+        Integer weight = parseInteger(routingKey);
         if (weight == null) {
-            return "The binding key must be an integer: " + FieldWords.term(routingKey);
+            return "The binding key must be an integer: " + FieldValueFormatter.formatAsTerm(routingKey);
         }
         if (weight < 1) {
             return "The binding key must be greater than 0";
@@ -57,7 +57,7 @@ public final class BindingRules {
         return weight > MAX_WEIGHT ? "The binding key must not exceed " + MAX_WEIGHT : null;
     }
 
-    private static @Nullable Integer integer(String text) {
+    private static @Nullable Integer parseInteger(String text) {
         try {
             return Integer.valueOf(text);
         } catch (NumberFormatException e) {

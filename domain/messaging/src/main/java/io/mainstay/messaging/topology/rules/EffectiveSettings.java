@@ -40,7 +40,7 @@ public final class EffectiveSettings {
     }
 
     /// Where an exchange sends what no binding takes; empty: nowhere.
-    public static String alternate(FieldTable arguments, @Nullable PolicyView policy) {
+    public static String alternateExchange(FieldTable arguments, @Nullable PolicyView policy) {
         Object argument = arguments.get(ExchangeRules.ALTERNATE);
         Object value =
                 argument == null && policy != null
@@ -72,30 +72,30 @@ public final class EffectiveSettings {
 
     private QueueSettings queueSettings() {
         return new QueueSettings(
-                limit("message-ttl"),
-                limit("expires"),
-                limit("max-length"),
-                limit("max-length-bytes"),
+                lowestLimit("message-ttl"),
+                lowestLimit("expires"),
+                lowestLimit("max-length"),
+                lowestLimit("max-length-bytes"),
                 overflow(),
-                text("dead-letter-exchange"),
-                text("dead-letter-routing-key"),
+                stringSetting("dead-letter-exchange"),
+                stringSetting("dead-letter-routing-key"),
                 maxPriority(),
                 Boolean.TRUE.equals(arguments.get("x-single-active-consumer")),
-                type == Type.QUORUM ? limit("delivery-limit") : QueueSettings.NONE,
+                type == Type.QUORUM ? lowestLimit("delivery-limit") : QueueSettings.NONE,
                 QueueSettings.NONE,
-                limit("consumer-timeout"));
+                lowestLimit("consumer-timeout"));
     }
 
-    private @Nullable Long number(FieldTable table, String key) {
+    private @Nullable Long nonNegative(FieldTable table, String key) {
         Long number = FieldNumbers.integer(table.get(key));
         return number == null || number < 0 ? null : number;
     }
 
-    private long limit(String key) {
+    private long lowestLimit(String key) {
         long lowest = Long.MAX_VALUE;
-        lowest = lower(lowest, number(arguments, "x-" + key));
-        lowest = lower(lowest, number(policy, key));
-        lowest = lower(lowest, number(operator, key));
+        lowest = lower(lowest, nonNegative(arguments, "x-" + key));
+        lowest = lower(lowest, nonNegative(policy, key));
+        lowest = lower(lowest, nonNegative(operator, key));
         return lowest == Long.MAX_VALUE ? QueueSettings.NONE : lowest;
     }
 
@@ -105,16 +105,16 @@ public final class EffectiveSettings {
 
     /// The lower one of the policies; the argument only where they say nothing.
     private long preferPolicy(String key) {
-        long lowest = lower(Long.MAX_VALUE, number(policy, key));
-        lowest = lower(lowest, number(operator, key));
+        long lowest = lower(Long.MAX_VALUE, nonNegative(policy, key));
+        lowest = lower(lowest, nonNegative(operator, key));
         if (lowest < Long.MAX_VALUE) {
             return lowest;
         }
-        Long argument = number(arguments, "x-" + key);
+        Long argument = nonNegative(arguments, "x-" + key);
         return argument == null ? QueueSettings.NONE : argument;
     }
 
-    private @Nullable String text(String key) {
+    private @Nullable String stringSetting(String key) {
         Object argument = arguments.get("x-" + key);
         Object value = argument instanceof String ? argument : policy.get(key);
         return value instanceof String text ? text : null;
@@ -136,7 +136,7 @@ public final class EffectiveSettings {
     }
 
     private int maxPriority() {
-        Long priority = number(arguments, "x-max-priority");
+        Long priority = nonNegative(arguments, "x-max-priority");
         return priority == null || type != Type.CLASSIC
                 ? 0
                 : (int) Math.min(priority, MAX_PRIORITY);
@@ -145,7 +145,7 @@ public final class EffectiveSettings {
     private long maxAge() {
         Object value =
                 policy.get("max-age") == null ? arguments.get("x-max-age") : policy.get("max-age");
-        Long ms = value instanceof String text ? MaxAge.ms(text) : null;
+        Long ms = value instanceof String text ? MaxAgeParser.parseMs(text) : null;
         return ms == null ? QueueSettings.NONE : ms;
     }
 }

@@ -5,9 +5,9 @@ import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Refused;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.message.FieldTable;
-import io.mainstay.messaging.message.FieldTypes;
+import io.mainstay.messaging.message.FieldTypeNames;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ public final class ExchangeRules {
     public static final String ALTERNATE = "alternate-exchange";
     public static final String DELAYED = "x-delayed-message";
     static final String DELAYED_TYPE = "x-delayed-type";
-    private static final String RESERVED = "amq.";
+    private static final String RESERVED_PREFIX = "amq.";
     private static final Set<String> HASH_PROPERTIES =
             Set.of("correlation_id", "message_id", "timestamp");
 
@@ -28,12 +28,12 @@ public final class ExchangeRules {
     /// How an exchange of that type routes, `null` if there is no such type.
     public static @Nullable Routing routing(String type, FieldTable arguments) {
         if (type.equals(DELAYED)) {
-            return arguments.get(DELAYED_TYPE) instanceof String inner ? plain(inner) : null;
+            return arguments.get(DELAYED_TYPE) instanceof String inner ? routingOfBasicType(inner) : null;
         }
-        return plain(type);
+        return routingOfBasicType(type);
     }
 
-    private static @Nullable Routing plain(String type) {
+    private static @Nullable Routing routingOfBasicType(String type) {
         return switch (type) {
             case "direct" -> Routing.DIRECT;
             case "fanout" -> Routing.FANOUT;
@@ -64,62 +64,62 @@ public final class ExchangeRules {
 
     /// Whether the name is one of those that the broker keeps for itself.
     public static boolean isReserved(String name) {
-        return name.startsWith(RESERVED);
+        return name.startsWith(RESERVED_PREFIX);
     }
 
-    public static Refused defaultExchange() {
-        return new Refused(
+    public static Rejected defaultExchangeRejection() {
+        return new Rejected(
                 Reason.ACCESS_REFUSED, "operation not permitted on the default exchange");
     }
 
     /// Of a type that there is not, whether the exchange is there or not; `null` if the type is known.
-    public static @Nullable Refused unknownType(DeclareExchange wish) {
-        return wish.type().equals(DELAYED) || plain(wish.type()) != null
+    public static @Nullable Rejected validateType(DeclareExchange request) {
+        return request.type().equals(DELAYED) || routingOfBasicType(request.type()) != null
                 ? null
-                : new Refused(
-                        Reason.COMMAND_INVALID, "unknown exchange type '" + wish.type() + "'");
+                : new Rejected(
+                        Reason.COMMAND_INVALID, "unknown exchange type '" + request.type() + "'");
     }
 
     /// Of an exchange that is not there yet; `null` if nothing is wrong.
-    public static @Nullable Refused refusal(DeclareExchange wish) {
-        if (isReserved(wish.name())) {
-            return new Refused(
+    public static @Nullable Rejected validate(DeclareExchange request) {
+        if (isReserved(request.name())) {
+            return new Rejected(
                     Reason.ACCESS_REFUSED,
-                    "exchange name '" + wish.name() + "' contains reserved prefix 'amq.*'");
+                    "exchange name '" + request.name() + "' contains reserved prefix 'amq.*'");
         }
-        FieldTable arguments = wish.arguments();
+        FieldTable arguments = request.arguments();
         Object alternate = arguments.get(ALTERNATE);
         if (alternate != null && !(alternate instanceof String)) {
-            return failed(
+            return preconditionFailed(
                     "invalid type '%s' for arg '%s' in %s"
                             .formatted(
-                                    FieldTypes.name(alternate),
+                                    FieldTypeNames.name(alternate),
                                     ALTERNATE,
-                                    Names.exchange(wish.vhost(), wish.name())));
+                                    RabbitResourceNames.exchange(request.vhost(), request.name())));
         }
-        Routing routing = routing(wish.type(), arguments);
+        Routing routing = routing(request.type(), arguments);
         if (routing == null) {
-            return failed(
+            return preconditionFailed(
                     "Invalid argument, '" + DELAYED_TYPE + "' must be an existing exchange type");
         }
-        return routing == Routing.CONSISTENT_HASH ? hash(arguments) : null;
+        return routing == Routing.CONSISTENT_HASH ? validateHashArguments(arguments) : null;
     }
 
-    private static @Nullable Refused hash(FieldTable arguments) {
+    private static @Nullable Rejected validateHashArguments(FieldTable arguments) {
         Object header = arguments.get("hash-header");
         Object property = arguments.get("hash-property");
         if (header != null && property != null) {
-            return failed("hash-header and hash-property are mutually exclusive");
+            return preconditionFailed("hash-header and hash-property are mutually exclusive");
         }
-        if (property != null && !HASH_PROPERTIES.contains(FieldWords.value(property))) {
-            return failed("Unsupported property: " + FieldWords.value(property));
+        if (property != null && !HASH_PROPERTIES.contains(FieldValueFormatter.format(property))) {
+            return preconditionFailed("Unsupported property: " + FieldValueFormatter.format(property));
         }
         return header == null || header instanceof String
                 ? null
-                : failed("hash-header must be a string, not " + FieldTypes.name(header));
+                : preconditionFailed("hash-header must be a string, not " + FieldTypeNames.name(header));
     }
 
-    private static Refused failed(String message) {
-        return new Refused(Reason.PRECONDITION_FAILED, message);
+    private static Rejected preconditionFailed(String message) {
+        return new Rejected(Reason.PRECONDITION_FAILED, message);
     }
 }

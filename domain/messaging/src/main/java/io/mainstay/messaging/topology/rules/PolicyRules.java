@@ -2,7 +2,7 @@ package io.mainstay.messaging.topology.rules;
 
 import io.mainstay.messaging.api.TopologyChange.PutPolicy;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Refused;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ public final class PolicyRules {
     /// Key, check, and what a value that fails it is not.
     private static final Map<String, Setting> SETTINGS = new HashMap<>();
 
-    private static final Set<String> FOR_OPERATORS =
+    private static final Set<String> OPERATOR_KEYS =
             Set.of(
                     "expires",
                     "message-ttl",
@@ -43,37 +43,37 @@ public final class PolicyRules {
                     "ha-sync-mode");
 
     static {
-        know("alternate-exchange", Checks::text, "alternate exchange name");
-        know("consumer-timeout", Checks::notNegative, "consumer timeout");
-        know("consumer-disconnected-timeout", Checks::notNegative, "consumer disconnected timeout");
-        know("dead-letter-exchange", Checks::text, "dead letter exchange name");
-        know("dead-letter-routing-key", Checks::text, "dead letter routing key");
-        know(
+        register("alternate-exchange", ArgumentValidators::string, "alternate exchange name");
+        register("consumer-timeout", ArgumentValidators::notNegative, "consumer timeout");
+        register("consumer-disconnected-timeout", ArgumentValidators::notNegative, "consumer disconnected timeout");
+        register("dead-letter-exchange", ArgumentValidators::string, "dead letter exchange name");
+        register("dead-letter-routing-key", ArgumentValidators::string, "dead letter routing key");
+        register(
                 "dead-letter-strategy",
-                Checks.oneOf("", "at-most-once", "at-least-once"),
+                ArgumentValidators.oneOf("", "at-most-once", "at-least-once"),
                 "dead letter strategy");
-        know("message-ttl", Checks::notNegative, "message TTL");
-        know("expires", Checks::positive, "queue expiry");
-        know("max-length", Checks::notNegative, "maximum length");
-        know("max-length-bytes", Checks::notNegative, "maximum length in bytes");
-        know("max-in-memory-length", Checks::notNegative, "maximum memory in bytes");
-        know("max-in-memory-bytes", Checks::notNegative, "maximum memory in bytes");
-        know("queue-mode", Checks.oneOf("", "default", "lazy"), "queue-mode value");
-        know("queue-version", Checks::version, "queue-version value");
-        know(
+        register("message-ttl", ArgumentValidators::notNegative, "message TTL");
+        register("expires", ArgumentValidators::positive, "queue expiry");
+        register("max-length", ArgumentValidators::notNegative, "maximum length");
+        register("max-length-bytes", ArgumentValidators::notNegative, "maximum length in bytes");
+        register("max-in-memory-length", ArgumentValidators::notNegative, "maximum memory in bytes");
+        register("max-in-memory-bytes", ArgumentValidators::notNegative, "maximum memory in bytes");
+        register("queue-mode", ArgumentValidators.oneOf("", "default", "lazy"), "queue-mode value");
+        register("queue-version", ArgumentValidators::version, "queue-version value");
+        register(
                 "overflow",
-                Checks.oneOf("", "drop-head", "reject-publish", "reject-publish-dlx"),
+                ArgumentValidators.oneOf("", "drop-head", "reject-publish", "reject-publish-dlx"),
                 "overflow value");
-        know("delivery-limit", Checks::integer, "delivery limit");
-        know("max-age", Checks::age, "max age");
-        know("stream-max-segment-size-bytes", Checks::notNegative, "segment size");
-        know("stream-filter-size-bytes", Checks::notNegative, "filter size. Valid range is 16-255");
-        know("initial-cluster-size", Checks::notNegative, "cluster size");
-        know("target-group-size", Checks::notNegative, "target group size");
-        know(Copies.KEY, Checks::positive, "number of copies");
-        know(
+        register("delivery-limit", ArgumentValidators::integer, "delivery limit");
+        register("max-age", ArgumentValidators::maxAge, "max age");
+        register("stream-max-segment-size-bytes", ArgumentValidators::notNegative, "segment size");
+        register("stream-filter-size-bytes", ArgumentValidators::notNegative, "filter size. Valid range is 16-255");
+        register("initial-cluster-size", ArgumentValidators::notNegative, "cluster size");
+        register("target-group-size", ArgumentValidators::notNegative, "target group size");
+        register(ReplicaCountRules.POLICY_KEY, ArgumentValidators::positive, "number of copies");
+        register(
                 "queue-leader-locator",
-                Checks.oneOf("", "client-local", "balanced", "random", "least-leaders"),
+                ArgumentValidators.oneOf("", "client-local", "balanced", "random", "least-leaders"),
                 "queue leader locator value");
         // Without effect here, as a cluster replicates everything: kept, so that what is there can
         // be imported.
@@ -91,24 +91,24 @@ public final class PolicyRules {
                         "ha-promote-on-failure",
                         "federation-upstream",
                         "federation-upstream-set")
-                .forEach(key -> know(key, Checks::anything, key));
+                .forEach(key -> register(key, ArgumentValidators::acceptAny, key));
     }
 
     private PolicyRules() {}
 
-    private static void know(String key, QueueArgument.Check check, String what) {
-        SETTINGS.put(key, new Setting(check, what));
+    private static void register(String key, QueueArgument.Validator validator, String description) {
+        SETTINGS.put(key, new Setting(validator, description));
     }
 
-    private record Setting(QueueArgument.Check check, String what) {}
+    private record Setting(QueueArgument.Validator validator, String description) {}
 
     /// `null` if nothing is wrong.
-    public static @Nullable Refused refusal(PutPolicy policy) {
-        String wrong = wrong(policy);
-        return wrong == null ? null : new Refused(Reason.PRECONDITION_FAILED, wrong);
+    public static @Nullable Rejected validate(PutPolicy policy) {
+        String error = findError(policy);
+        return error == null ? null : new Rejected(Reason.PRECONDITION_FAILED, error);
     }
 
-    private static @Nullable String wrong(PutPolicy policy) {
+    private static @Nullable String findError(PutPolicy policy) {
         if (policy.name().isEmpty()) {
             return "a policy needs a name";
         }
@@ -116,24 +116,24 @@ public final class PolicyRules {
             return "apply-to '%s' unrecognised; should be one of: 'queues', 'classic_queues',  'quorum_queues', 'streams', 'exchanges', or 'all'"
                     .formatted(policy.applyTo());
         }
-        String wrong = GuardedPattern.wrong(policy.pattern());
-        return wrong == null ? wrong(policy.definition(), policy.operator()) : wrong;
+        String error = BoundedPattern.validate(policy.pattern());
+        return error == null ? findError(policy.definition(), policy.operator()) : error;
     }
 
-    private static @Nullable String wrong(FieldTable definition, boolean operator) {
+    private static @Nullable String findError(FieldTable definition, boolean operator) {
         if (definition.isEmpty()) {
             return "no policy provided";
         }
         for (Map.Entry<String, Object> entry : definition.values().entrySet()) {
             String key = entry.getKey();
             Setting setting = SETTINGS.get(key);
-            if (setting == null || (operator && !FOR_OPERATORS.contains(key))) {
+            if (setting == null || (operator && !OPERATOR_KEYS.contains(key))) {
                 return "[{%s,%s}] are not recognised policy settings"
-                        .formatted(FieldWords.term(key), FieldWords.term(entry.getValue()));
+                        .formatted(FieldValueFormatter.formatAsTerm(key), FieldValueFormatter.formatAsTerm(entry.getValue()));
             }
-            if (setting.check.wrong(entry.getValue(), definition) != null) {
+            if (setting.validator.validate(entry.getValue(), definition) != null) {
                 return "%s is not a valid %s"
-                        .formatted(FieldWords.term(entry.getValue()), setting.what);
+                        .formatted(FieldValueFormatter.formatAsTerm(entry.getValue()), setting.description);
             }
         }
         return null;

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 ///
 /// @param types that take it
 /// @param check of the value
-public record QueueArgument(String name, Set<Type> types, Check check) {
+public record QueueArgument(String name, Set<Type> types, Validator validator) {
 
     public static final String TYPE = "x-queue-type";
 
@@ -49,83 +49,83 @@ public record QueueArgument(String name, Set<Type> types, Check check) {
                     "x-queue-leader-locator");
 
     private static final Map<String, QueueArgument> BY_NAME = new LinkedHashMap<>();
-    private static final Map<Type, List<String>> KNOWN = new EnumMap<>(Type.class);
+    private static final Map<Type, List<String>> SUPPORTED_BY_TYPE = new EnumMap<>(Type.class);
 
     static {
-        know("x-expires", NO_STREAM, Checks::expiry);
-        know("x-message-ttl", NO_STREAM, Checks::ttl);
-        know("x-dead-letter-exchange", NO_STREAM, Checks::text);
-        know("x-dead-letter-routing-key", NO_STREAM, Checks::deadLetterKey);
-        know(
+        register("x-expires", NO_STREAM, ArgumentValidators::expiry);
+        register("x-message-ttl", NO_STREAM, ArgumentValidators::ttl);
+        register("x-dead-letter-exchange", NO_STREAM, ArgumentValidators::string);
+        register("x-dead-letter-routing-key", NO_STREAM, ArgumentValidators::deadLetterRoutingKey);
+        register(
                 "x-dead-letter-strategy",
                 QUORUM,
-                Checks.oneOf("invalid_dlx_strategy", "at-most-once", "at-least-once"));
-        know("x-max-length", NO_STREAM, Checks::notNegative);
-        know("x-max-length-bytes", ALL, Checks::notNegative);
-        know("x-max-in-memory-length", QUORUM, Checks::notNegative);
-        know("x-max-in-memory-bytes", QUORUM, Checks::notNegative);
-        know("x-max-priority", CLASSIC, Checks::priority);
-        know(
+                ArgumentValidators.oneOf("invalid_dlx_strategy", "at-most-once", "at-least-once"));
+        register("x-max-length", NO_STREAM, ArgumentValidators::notNegative);
+        register("x-max-length-bytes", ALL, ArgumentValidators::notNegative);
+        register("x-max-in-memory-length", QUORUM, ArgumentValidators::notNegative);
+        register("x-max-in-memory-bytes", QUORUM, ArgumentValidators::notNegative);
+        register("x-max-priority", CLASSIC, ArgumentValidators::priority);
+        register(
                 "x-overflow",
                 NO_STREAM,
-                Checks.oneOf(
+                ArgumentValidators.oneOf(
                         "invalid_overflow", "drop-head", "reject-publish", "reject-publish-dlx"));
         // Means nothing for a stream, which takes it all the same.
-        know("x-queue-mode", EnumSet.of(Type.CLASSIC, Type.STREAM), Checks::mode);
-        know("x-queue-version", CLASSIC, Checks::version);
-        know("x-single-active-consumer", NO_STREAM, Checks::flag);
-        know(TYPE, ALL, Checks::anything);
-        know("x-queue-master-locator", CLASSIC, Checks::anything);
+        register("x-queue-mode", EnumSet.of(Type.CLASSIC, Type.STREAM), ArgumentValidators::mode);
+        register("x-queue-version", CLASSIC, ArgumentValidators::version);
+        register("x-single-active-consumer", NO_STREAM, ArgumentValidators::bool);
+        register(TYPE, ALL, ArgumentValidators::acceptAny);
+        register("x-queue-master-locator", CLASSIC, ArgumentValidators::acceptAny);
         // Since 4.3 for quorum queues only, before for all; a reader of a stream has time.
-        know("x-consumer-timeout", ALL, Checks::notNegative);
-        know("x-consumer-disconnected-timeout", QUORUM, Checks::notNegative);
-        know("x-quorum-initial-group-size", QUORUM, Checks::positive);
-        know("x-member-placement-tag", QUORUM, Checks::text);
-        know("x-delivery-limit", QUORUM, Checks::integer);
-        know("x-delayed-retry-type", QUORUM, Checks::anything);
-        know("x-delayed-retry-min", QUORUM, Checks::anything);
-        know("x-delayed-retry-max", QUORUM, Checks::anything);
-        know("x-max-age", STREAM, Checks::age);
-        know("x-stream-max-segment-size-bytes", STREAM, Checks::notNegative);
-        know("x-stream-filter-size-bytes", STREAM, Checks::notNegative);
-        know("x-initial-cluster-size", STREAM, Checks::positive);
+        register("x-consumer-timeout", ALL, ArgumentValidators::notNegative);
+        register("x-consumer-disconnected-timeout", QUORUM, ArgumentValidators::notNegative);
+        register("x-quorum-initial-group-size", QUORUM, ArgumentValidators::positive);
+        register("x-member-placement-tag", QUORUM, ArgumentValidators::string);
+        register("x-delivery-limit", QUORUM, ArgumentValidators::integer);
+        register("x-delayed-retry-type", QUORUM, ArgumentValidators::acceptAny);
+        register("x-delayed-retry-min", QUORUM, ArgumentValidators::acceptAny);
+        register("x-delayed-retry-max", QUORUM, ArgumentValidators::acceptAny);
+        register("x-max-age", STREAM, ArgumentValidators::maxAge);
+        register("x-stream-max-segment-size-bytes", STREAM, ArgumentValidators::notNegative);
+        register("x-stream-filter-size-bytes", STREAM, ArgumentValidators::notNegative);
+        register("x-initial-cluster-size", STREAM, ArgumentValidators::positive);
         // Ours: RabbitMQ keeps them and thinks nothing of them.
-        know(TopicArgument.NAME, STREAM, Checks::text);
-        know(Copies.ARGUMENT, ALL, Checks::positive);
-        know(
+        register(TopicArgument.NAME, STREAM, ArgumentValidators::string);
+        register(ReplicaCountRules.ARGUMENT, ALL, ArgumentValidators::positive);
+        register(
                 "x-queue-leader-locator",
                 ALL,
-                Checks.oneOf(
+                ArgumentValidators.oneOf(
                         "invalid_queue_locator_arg",
                         "client-local",
                         "balanced",
                         "random",
                         "least-leaders"));
         for (Type type : Type.values()) {
-            KNOWN.put(type, inOrder(type));
+            SUPPORTED_BY_TYPE.put(type, namesInComparisonOrder(type));
         }
     }
 
-    private static void know(String name, Set<Type> types, Check check) {
-        BY_NAME.put(name, new QueueArgument(name, types, check));
+    private static void register(String name, Set<Type> types, Validator validator) {
+        BY_NAME.put(name, new QueueArgument(name, types, validator));
     }
 
     /// Looks at the value of an argument; says what is wrong in RabbitMQ's words, `null` if nothing is.
     @FunctionalInterface
-    public interface Check {
-        @Nullable String wrong(Object value, FieldTable arguments);
+    public interface Validator {
+        @Nullable String validate(Object value, FieldTable arguments);
     }
 
-    static @Nullable QueueArgument named(String name) {
+    static @Nullable QueueArgument find(String name) {
         return BY_NAME.get(name);
     }
 
     /// Names of those that a type of queue takes, in the order in which RabbitMQ compares them.
-    static List<String> known(Type type) {
-        return KNOWN.getOrDefault(type, List.of());
+    static List<String> supportedNames(Type type) {
+        return SUPPORTED_BY_TYPE.getOrDefault(type, List.of());
     }
 
-    private static List<String> inOrder(Type type) {
+    private static List<String> namesInComparisonOrder(Type type) {
         List<String> first = type == Type.QUORUM ? QUORUM_ORDER : List.of();
         Stream<String> others =
                 BY_NAME.values().stream()
@@ -152,7 +152,7 @@ public record QueueArgument(String name, Set<Type> types, Check check) {
     }
 
     /// What is wrong with sizes of a stream, where RabbitMQ has a sentence of its own.
-    static @Nullable String wrongStreamSize(FieldTable arguments) {
+    static @Nullable String validateStreamSizes(FieldTable arguments) {
         Long segment = FieldNumbers.integer(arguments.get("x-stream-max-segment-size-bytes"));
         if (segment != null && segment > MAX_STREAM_SEGMENT_BYTES) {
             return "Exceeded max value for x-stream-max-segment-size-bytes";

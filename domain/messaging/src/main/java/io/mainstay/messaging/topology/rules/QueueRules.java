@@ -4,10 +4,10 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.QueueView.Type;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Refused;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
-import io.mainstay.messaging.message.FieldTypes;
+import io.mainstay.messaging.message.FieldTypeNames;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,88 +24,88 @@ public final class QueueRules {
     private QueueRules() {}
 
     /// An exclusive queue does not survive its connection, so it is never durable.
-    public static boolean durable(DeclareQueue wish) {
-        return wish.durable() && wish.owner().isEmpty();
+    public static boolean isDurable(DeclareQueue request) {
+        return request.durable() && request.owner().isEmpty();
     }
 
     /// With the type that the virtual host gives queues whose client names none. Such a client means whatever is there.
-    public static DeclareQueue typed(DeclareQueue wish, @Nullable VhostView vhost) {
+    public static DeclareQueue withDefaultType(DeclareQueue request, @Nullable VhostView vhost) {
         if (vhost == null
                 || vhost.profile().defaultQueueType() == null
-                || wish.arguments().values().containsKey(QueueArgument.TYPE)) {
-            return wish;
+                || request.arguments().values().containsKey(QueueArgument.TYPE)) {
+            return request;
         }
-        QueueView there = vhost.queue(wish.name());
-        Type type = there != null ? there.type() : vhost.profile().typeOf(wish);
+        QueueView existing = vhost.queue(request.name());
+        Type type = existing != null ? existing.type() : vhost.profile().defaultTypeFor(request);
         return type == Type.CLASSIC
-                ? wish
-                : wish.with(QueueArgument.TYPE, type.name().toLowerCase(Locale.ROOT));
+                ? request
+                : request.with(QueueArgument.TYPE, type.name().toLowerCase(Locale.ROOT));
     }
 
     /// `null` if nothing is wrong.
-    public static @Nullable Refused refusal(DeclareQueue wish) {
-        String what = Names.queue(wish.vhost(), wish.name());
-        FieldTable arguments = wish.arguments();
-        Object deadLetters = arguments.get(DEAD_LETTER_EXCHANGE);
-        if (deadLetters != null && !(deadLetters instanceof String)) {
-            return refused(
+    public static @Nullable Rejected validate(DeclareQueue request) {
+        String resource = RabbitResourceNames.queue(request.vhost(), request.name());
+        FieldTable arguments = request.arguments();
+        Object deadLetterExchange = arguments.get(DEAD_LETTER_EXCHANGE);
+        if (deadLetterExchange != null && !(deadLetterExchange instanceof String)) {
+            return preconditionFailed(
                     "invalid type '%s' for arg '%s' in %s"
-                            .formatted(FieldTypes.name(deadLetters), DEAD_LETTER_EXCHANGE, what));
+                            .formatted(FieldTypeNames.name(deadLetterExchange), DEAD_LETTER_EXCHANGE, resource));
         }
         Type type = QueueArgument.type(arguments);
         if (type == null) {
-            return invalid(QueueArgument.TYPE, what, wrongType(arguments));
+            return invalidArgument(QueueArgument.TYPE, resource, typeError(arguments));
         }
         for (Map.Entry<String, Object> argument : arguments.values().entrySet()) {
-            QueueArgument known = QueueArgument.named(argument.getKey());
-            if (known != null && known.types().contains(type)) {
-                String wrong = known.check().wrong(argument.getValue(), arguments);
-                if (wrong != null) {
-                    return invalid(known.name(), what, wrong);
+            QueueArgument supported = QueueArgument.find(argument.getKey());
+            if (supported != null && supported.types().contains(type)) {
+                String error = supported.validator().validate(argument.getValue(), arguments);
+                if (error != null) {
+                    return invalidArgument(supported.name(), resource, error);
                 }
             }
         }
         for (String name : arguments.values().keySet()) {
-            QueueArgument known = QueueArgument.named(name);
-            if (known != null && !known.types().contains(type)) {
-                return refused(
+            QueueArgument supported = QueueArgument.find(name);
+            if (supported != null && !supported.types().contains(type)) {
+                return preconditionFailed(
                         "invalid arg '%s' for %s of queue type rabbit_%s_queue"
-                                .formatted(name, what, QueueArgument.typeName(arguments)));
+                                .formatted(name, resource, QueueArgument.typeName(arguments)));
             }
         }
-        return type == Type.CLASSIC ? null : replicated(wish, what, type);
+        return type == Type.CLASSIC ? null : validateReplicated(request, resource, type);
     }
 
-    private static @Nullable Refused replicated(DeclareQueue wish, String what, Type type) {
-        if (wish.autoDelete()) {
-            return refused("invalid property 'auto-delete' for " + what);
+    private static @Nullable Rejected validateReplicated(DeclareQueue request, String resource, Type type) {
+        if (request.autoDelete()) {
+            return preconditionFailed("invalid property 'auto-delete' for " + resource);
         }
-        if (!wish.owner().isEmpty()) {
-            return refused("invalid property 'exclusive-owner' for " + what);
+        if (!request.owner().isEmpty()) {
+            return preconditionFailed("invalid property 'exclusive-owner' for " + resource);
         }
-        if (!wish.durable()) {
-            return refused("invalid property 'non-durable' for " + what);
+        if (!request.durable()) {
+            return preconditionFailed("invalid property 'non-durable' for " + resource);
         }
-        String wrong = type == Type.STREAM ? QueueArgument.wrongStreamSize(wish.arguments()) : null;
-        if (wrong != null) {
-            return refused(wrong);
+        String error = type == Type.STREAM ? QueueArgument.validateStreamSizes(request.arguments()) : null;
+        if (error != null) {
+            return preconditionFailed(error);
         }
-        String wrongTopic = TopicArgument.wrong(wish);
-        return wrongTopic == null ? null : invalid(TopicArgument.NAME, what, wrongTopic);
+        String topicError = TopicArgument.validate(request);
+        return topicError == null ? null : invalidArgument(TopicArgument.NAME, resource, topicError);
     }
 
-    private static String wrongType(FieldTable arguments) {
+    private static String typeError(FieldTable arguments) {
         Object type = QueueArgument.typeName(arguments);
         return type instanceof String
                 ? "\"unsupported queue type '" + type + "'\""
-                : "{unacceptable_type," + FieldTypes.name(type) + "}";
+                : "{unacceptable_type," + FieldTypeNames.name(type) + "}";
     }
 
-    private static Refused invalid(String argument, String what, String wrong) {
-        return refused("invalid arg '%s' for %s: %s".formatted(argument, what, wrong));
+    private static Rejected invalidArgument(String argument, String resource, String error) {
+        return preconditionFailed("invalid arg '%s' for %s: %s".formatted(argument, resource, error));
     }
 
-    private static Refused refused(String message) {
-        return new Refused(Reason.PRECONDITION_FAILED, message);
+    private static Rejected preconditionFailed(String message) {
+        return new Rejected(Reason.PRECONDITION_FAILED, message);
     }
 }

@@ -13,7 +13,7 @@ public final class TopicArgument {
     /// Topics belong to no virtual host; who may use this one may use them.
     private static final String VHOST = "/";
 
-    private static final int MOST_DIGITS = 5;
+    private static final int MAX_DIGITS = 5;
 
     private TopicArgument() {}
 
@@ -23,25 +23,25 @@ public final class TopicArgument {
     }
 
     /// What is wrong with a stream that is to show a topic; `null` if nothing is.
-    static @Nullable String wrong(DeclareQueue wish) {
-        Object topic = wish.arguments().get(NAME);
+    static @Nullable String validate(DeclareQueue request) {
+        Object topic = request.arguments().get(NAME);
         if (topic == null) {
             return null;
         }
-        if (!wish.vhost().equals(VHOST)) {
+        if (!request.vhost().equals(VHOST)) {
             return "topics are shown in the virtual host '/' only";
         }
-        String name = wish.name();
-        return name.equals(topic) || isPartition(name, topic + "-")
+        String name = request.name();
+        return name.equals(topic) || isPartitionName(name, topic + "-")
                 ? null
                 : "a stream has the name of its topic, '%1$s', or of a partition of it, as '%1$s-0'"
                         .formatted(topic);
     }
 
-    private static boolean isPartition(String name, String prefix) {
+    private static boolean isPartitionName(String name, String prefix) {
         String number = name.startsWith(prefix) ? name.substring(prefix.length()) : "";
         return !number.isEmpty()
-                && number.length() <= MOST_DIGITS
+                && number.length() <= MAX_DIGITS
                 && number.chars().allMatch(digit -> digit >= '0' && digit <= '9')
                 && (number.length() == 1 || number.charAt(0) != '0');
     }

@@ -12,18 +12,18 @@ import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Refused;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.api.TopologyOutcome.Unknown;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
-import io.mainstay.messaging.topology.command.TopologyCommand.DeclareThere;
-import io.mainstay.messaging.topology.command.TopologyCommand.Make;
+import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
+import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
-import io.mainstay.messaging.topology.rules.ChangeRules;
-import io.mainstay.messaging.topology.rules.Equivalence;
+import io.mainstay.messaging.topology.rules.TopologyChangeRules;
+import io.mainstay.messaging.topology.rules.EquivalenceRules;
 import io.mainstay.messaging.topology.rules.QueueRules;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 
@@ -46,41 +46,41 @@ public final class TopologyService implements Topology {
     private final RaftGroup meta;
     private final CommandBatcher<TopologyOutcome> commands;
     private final int node;
-    private volatile SingleCopies single;
+    private volatile SingleReplicaPlacement placement;
 
     /// Connections that have asked for an exclusive queue.
     private final Set<String> owners = ConcurrentHashMap.newKeySet();
 
     /// Connections that are gone and whose queues could not be deleted.
-    private final Set<String> leftBehind = ConcurrentHashMap.newKeySet();
+    private final Set<String> pendingCleanup = ConcurrentHashMap.newKeySet();
 
     /// @param meta the group that runs `machine`
     /// @param node raft id of this node
     public TopologyService(RaftGroup meta, int node, TopologyMachine machine) {
         this.meta = meta;
         this.commands =
-                new CommandBatcher<>(meta, MachineId.TOPOLOGY, MAX_PENDING_BYTES, new NoReply());
+                new CommandBatcher<>(meta, MachineId.TOPOLOGY, MAX_PENDING_BYTES, new FailureMapper());
         this.node = node;
-        this.single = new SingleCopies(node, Set::of);
+        this.placement = new SingleReplicaPlacement(node, Set::of);
         this.machine = machine;
     }
 
     /// Queues with one copy may lie on other nodes from here on.
     ///
     /// @param others raft ids of those that can be reached
-    public void spread(Supplier<Set<Integer>> others) {
-        single = new SingleCopies(node, others);
+    public void enableClusterPlacement(Supplier<Set<Integer>> reachableNodes) {
+        placement = new SingleReplicaPlacement(node, reachableNodes);
     }
 
     /// Deletes what was not to outlive the last run of this node. Before clients are let in.
-    public CompletableFuture<TopologyOutcome> begin() {
-        return begin(true);
+    public CompletableFuture<TopologyOutcome> boot() {
+        return boot(true);
     }
 
     /// As the other method, in a cluster.
     ///
     /// @param alone whether no other node is there
-    public CompletableFuture<TopologyOutcome> begin(boolean alone) {
+    public CompletableFuture<TopologyOutcome> boot(boolean alone) {
         return propose(new Boot(node, alone), true);
     }
 
@@ -90,62 +90,62 @@ public final class TopologyService implements Topology {
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> change(TopologyChange wish) {
+    public CompletableFuture<TopologyOutcome> change(TopologyChange request) {
         TopologyChange change =
-                wish instanceof DeclareQueue queue
-                        ? QueueRules.typed(queue, view().vhost(queue.vhost()))
-                        : wish;
-        Refused refused = ChangeRules.refusal(change);
-        if (refused != null) {
-            return CompletableFuture.completedFuture(ofWhatIsThere(change, refused));
+                request instanceof DeclareQueue queue
+                        ? QueueRules.withDefaultType(queue, view().vhost(queue.vhost()))
+                        : request;
+        Rejected rejection = TopologyChangeRules.validate(change);
+        if (rejection != null) {
+            return CompletableFuture.completedFuture(compareWithExisting(change, rejection));
         }
         if (change instanceof DeclareQueue queue && !queue.owner().isEmpty()) {
             owners.add(queue.owner());
         }
         if (change instanceof DeclareQueue queue) {
-            Integer home = single.home(queue, view());
-            if (home != null) {
-                return propose(new DeclareThere(home, queue), false);
+            Integer hostNode = placement.chooseNode(queue, view());
+            if (hostNode != null) {
+                return propose(new DeclareSingleReplicaQueue(hostNode, queue), false);
             }
         }
-        return propose(new Make(node, change), freesSpace(change));
+        return propose(new ApplyChange(node, change), freesSpace(change));
     }
 
     @Override
-    public CompletableFuture<Void> latest() {
-        CompletableFuture<Void> shown = new CompletableFuture<>();
-        meta.awaitReadable(() -> shown.complete(null), unknown -> shown.complete(null));
-        return shown;
+    public CompletableFuture<Void> awaitLatest() {
+        CompletableFuture<Void> readable = new CompletableFuture<>();
+        meta.awaitReadable(() -> readable.complete(null), unknown -> readable.complete(null));
+        return readable;
     }
 
     /// RabbitMQ compares with the queue that is there, and looks at the arguments of a new one only.
-    private TopologyOutcome ofWhatIsThere(TopologyChange change, Refused refused) {
-        if (change instanceof DeclareQueue wish) {
-            VhostView vhost = view().vhost(wish.vhost());
-            QueueView current = vhost == null ? null : vhost.queue(wish.name());
+    private TopologyOutcome compareWithExisting(TopologyChange change, Rejected rejection) {
+        if (change instanceof DeclareQueue request) {
+            VhostView vhost = view().vhost(request.vhost());
+            QueueView current = vhost == null ? null : vhost.queue(request.name());
             if (current != null) {
-                Refused different = Equivalence.of(current, wish);
-                return different == null ? new Done(current, false) : different;
+                Rejected mismatch = EquivalenceRules.compare(current, request);
+                return mismatch == null ? new Done(current, false) : mismatch;
             }
         }
-        return refused;
+        return rejection;
     }
 
     @Override
-    public CompletableFuture<TopologyOutcome> connectionClosed(String owner) {
-        List.copyOf(leftBehind).stream().limit(MAX_RETRIES).forEach(this::deleteQueuesOf);
+    public CompletableFuture<TopologyOutcome> onConnectionClosed(String owner) {
+        List.copyOf(pendingCleanup).stream().limit(MAX_RETRIES).forEach(this::deleteQueuesOf);
         return owners.remove(owner)
                 ? deleteQueuesOf(owner)
                 : CompletableFuture.completedFuture(Done.UNCHANGED);
     }
 
     private CompletableFuture<TopologyOutcome> deleteQueuesOf(String owner) {
-        leftBehind.remove(owner);
+        pendingCleanup.remove(owner);
         return propose(new ConnectionClosed(owner), true)
                 .thenApply(
                         outcome -> {
                             if (!(outcome instanceof Done)) {
-                                leftBehind.add(owner);
+                                pendingCleanup.add(owner);
                             }
                             return outcome;
                         });
@@ -175,20 +175,20 @@ public final class TopologyService implements Topology {
     }
 
     private CompletableFuture<TopologyOutcome> propose(TopologyCommand command, boolean freeing) {
-        CompletableFuture<TopologyOutcome> answer = new CompletableFuture<>();
+        CompletableFuture<TopologyOutcome> result = new CompletableFuture<>();
         commands.submit(
                 TopologyCommandCodec.levelOf(command),
                 TopologyCommandCodec.encode(command),
                 freeing,
-                answer::complete);
-        return answer;
+                result::complete);
+        return result;
     }
 
-    private static final class NoReply implements FailureReplyFactory<TopologyOutcome> {
+    private static final class FailureMapper implements FailureReplyFactory<TopologyOutcome> {
 
         @Override
-        public TopologyOutcome rejected(ProposalOutcome.Rejected refused) {
-            return new Refused(Reason.UNAVAILABLE, refused.reason() + ": " + refused.message());
+        public TopologyOutcome rejected(ProposalOutcome.Rejected rejection) {
+            return new Rejected(Reason.UNAVAILABLE, rejection.reason() + ": " + rejection.message());
         }
 
         @Override

@@ -29,13 +29,13 @@ import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
-import io.mainstay.messaging.topology.command.TopologyCommand.DeclareThere;
-import io.mainstay.messaging.topology.command.TopologyCommand.Make;
+import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
+import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
-import io.mainstay.messaging.topology.view.Permissions;
+import io.mainstay.messaging.topology.view.VhostPermissionTable;
 import io.mainstay.messaging.topology.view.PersistentMap;
-import io.mainstay.messaging.topology.view.PublishedTopology;
-import io.mainstay.messaging.topology.view.PublishedVhost;
+import io.mainstay.messaging.topology.view.ImmutableTopologyView;
+import io.mainstay.messaging.topology.view.ImmutableVhostView;
 
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -53,15 +53,15 @@ import java.util.function.Supplier;
 public final class TopologyMachine implements StateMachine<TopologyCommand, TopologyOutcome> {
 
     private final TopologyState state = new TopologyState();
-    private final ExchangeChanges exchanges;
-    private final QueueChanges queues;
-    private final BindingChanges bindings = new BindingChanges(state);
-    private final VhostChanges vhosts = new VhostChanges(state);
-    private final PermissionChanges permissions = new PermissionChanges(state);
-    private final LimitChanges limits = new LimitChanges(state);
+    private final ExchangeChangeHandler exchanges;
+    private final QueueChangeHandler queues;
+    private final BindingChangeHandler bindings = new BindingChangeHandler(state);
+    private final VhostChangeHandler vhosts = new VhostChangeHandler(state);
+    private final PermissionChangeHandler permissions = new PermissionChangeHandler(state);
+    private final LimitChangeHandler limits = new LimitChangeHandler(state);
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
-    private PersistentMap<String, PublishedVhost> vhostViews = PersistentMap.empty();
-    private Permissions permissionView = Permissions.NONE;
+    private PersistentMap<String, ImmutableVhostView> vhostViews = PersistentMap.empty();
+    private VhostPermissionTable permissionView = VhostPermissionTable.NONE;
     private Map<String, Map<UserLimit, Long>> userLimitView = Map.of();
     private boolean changed;
     private volatile TopologyView view;
@@ -69,8 +69,8 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     /// @param slots which raft group a new durable queue is put into, and what waits at a new delayed exchange: state of `meta`, as it is at the command that
     ///     is being applied
     public TopologyMachine(Supplier<SlotMap> slots) {
-        this.exchanges = new ExchangeChanges(state, slots);
-        this.queues = new QueueChanges(state, slots);
+        this.exchanges = new ExchangeChangeHandler(state, slots);
+        this.queues = new QueueChangeHandler(state, slots);
         this.view = newView();
     }
 
@@ -79,13 +79,13 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     public interface Watcher {
 
         /// Readers will see it next: what must be there for them is to be begun.
-        default void coming(TopologyView next) {}
+        default void beforeVisible(TopologyView next) {}
 
         /// Readers see it.
-        void shown(TopologyView now);
+        void onVisible(TopologyView current);
     }
 
-    public void onChange(Watcher watcher) {
+    public void addWatcher(Watcher watcher) {
         watchers.add(watcher);
     }
 
@@ -108,11 +108,11 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     public Applied<TopologyOutcome> apply(long offset, long timeMs, TopologyCommand command) {
         TopologyOutcome outcome =
                 switch (command) {
-                    case Make(int node, TopologyChange change) -> make(offset, node, change);
-                    case DeclareThere(int node, DeclareQueue wish) ->
-                            in(wish.vhost(), queues.declareThere(offset, node, wish));
+                    case ApplyChange(int node, TopologyChange change) -> applyChange(offset, node, change);
+                    case DeclareSingleReplicaQueue(int node, DeclareQueue request) ->
+                            markChanged(request.vhost(), queues.declareSingleReplica(offset, node, request));
                     case Boot(int node, boolean alone) -> vhosts.boot(node, alone);
-                    case ConnectionClosed(String owner) -> queues.connectionClosed(owner);
+                    case ConnectionClosed(String owner) -> queues.deleteExclusiveQueues(owner);
                 };
         if (outcome instanceof Done done && done.changed()) {
             state.revision = offset;
@@ -121,31 +121,31 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
         return Applied.of(outcome);
     }
 
-    private TopologyOutcome make(long offset, int node, TopologyChange change) {
+    private TopologyOutcome applyChange(long offset, int node, TopologyChange change) {
         return switch (change) {
-            case DeclareExchange wish -> in(wish.vhost(), exchanges.declare(offset, wish));
-            case DeleteExchange wish -> in(wish.vhost(), exchanges.delete(wish));
-            case DeclareQueue wish -> in(wish.vhost(), queues.declare(offset, node, wish));
-            case DeleteQueue wish -> in(wish.vhost(), queues.delete(wish));
-            case Bind wish -> in(wish.vhost(), bindings.bind(wish));
-            case Unbind wish -> in(wish.vhost(), bindings.unbind(wish));
-            case PutVhost wish -> in(wish.name(), vhosts.put(offset, wish));
-            case DeleteVhost wish -> in(wish.name(), vhosts.delete(wish));
-            case PutPolicy wish -> in(wish.vhost(), vhosts.put(wish));
-            case DeletePolicy wish -> in(wish.vhost(), vhosts.delete(wish));
-            case PutPermission wish -> permissions.put(wish);
-            case DeletePermission wish -> permissions.delete(wish);
-            case PutTopicPermission wish -> permissions.put(wish);
-            case DeleteTopicPermission wish -> permissions.delete(wish);
-            case PutVhostLimit wish -> in(wish.vhost(), limits.put(wish));
-            case DeleteVhostLimit wish -> in(wish.vhost(), limits.delete(wish));
-            case PutUserLimit wish -> limits.put(wish);
-            case DeleteUserLimit wish -> limits.delete(wish);
+            case DeclareExchange request -> markChanged(request.vhost(), exchanges.declare(offset, request));
+            case DeleteExchange request -> markChanged(request.vhost(), exchanges.delete(request));
+            case DeclareQueue request -> markChanged(request.vhost(), queues.declare(offset, node, request));
+            case DeleteQueue request -> markChanged(request.vhost(), queues.delete(request));
+            case Bind request -> markChanged(request.vhost(), bindings.bind(request));
+            case Unbind request -> markChanged(request.vhost(), bindings.unbind(request));
+            case PutVhost request -> markChanged(request.name(), vhosts.put(offset, request));
+            case DeleteVhost request -> markChanged(request.name(), vhosts.delete(request));
+            case PutPolicy request -> markChanged(request.vhost(), vhosts.put(request));
+            case DeletePolicy request -> markChanged(request.vhost(), vhosts.delete(request));
+            case PutPermission request -> permissions.put(request);
+            case DeletePermission request -> permissions.delete(request);
+            case PutTopicPermission request -> permissions.put(request);
+            case DeleteTopicPermission request -> permissions.delete(request);
+            case PutVhostLimit request -> markChanged(request.vhost(), limits.put(request));
+            case DeleteVhostLimit request -> markChanged(request.vhost(), limits.delete(request));
+            case PutUserLimit request -> limits.put(request);
+            case DeleteUserLimit request -> limits.delete(request);
         };
     }
 
     /// Notes that the virtual host needs another view.
-    private TopologyOutcome in(String vhost, TopologyOutcome outcome) {
+    private TopologyOutcome markChanged(String vhost, TopologyOutcome outcome) {
         if (outcome instanceof Done done && done.changed()) {
             state.changedVhosts.add(vhost);
         }
@@ -157,9 +157,9 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
         if (changed) {
             changed = false;
             TopologyView next = newView();
-            watchers.forEach(watcher -> watcher.coming(next));
+            watchers.forEach(watcher -> watcher.beforeVisible(next));
             view = next;
-            watchers.forEach(watcher -> watcher.shown(next));
+            watchers.forEach(watcher -> watcher.onVisible(next));
         }
     }
 
@@ -172,45 +172,45 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
         state.changedVhosts.clear();
         if (state.permissionsChanged) {
             permissionView =
-                    new Permissions(state.permissions.values(), state.topicPermissions.values());
+                    new VhostPermissionTable(state.permissions.values(), state.topicPermissions.values());
             state.permissionsChanged = false;
         }
         if (state.userLimitsChanged) {
-            userLimitView = userLimits();
+            userLimitView = copyUserLimits();
             state.userLimitsChanged = false;
         }
-        return new PublishedTopology(
+        return new ImmutableTopologyView(
                 state.revision, vhostViews, state.queues.byId(), permissionView, userLimitView);
     }
 
-    private Map<String, Map<UserLimit, Long>> userLimits() {
+    private Map<String, Map<UserLimit, Long>> copyUserLimits() {
         Map<String, Map<UserLimit, Long>> copy = new TreeMap<>();
         state.userLimits.forEach(
-                (user, of) -> copy.put(user, Collections.unmodifiableMap(new EnumMap<>(of))));
+                (user, byLimit) -> copy.put(user, Collections.unmodifiableMap(new EnumMap<>(byLimit))));
         return Collections.unmodifiableMap(copy);
     }
 
     @Override
     public void snapshot(SnapshotSink sink) {
-        TopologySnapshot.write(state, sink);
+        TopologySnapshotCodec.write(state, sink);
     }
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        TopologySnapshot.read(version, section, state);
+        TopologySnapshotCodec.read(version, section, state);
         changed = true;
     }
 
     @Override
     public int snapshotVersion() {
-        return TopologySnapshot.VERSION;
+        return TopologySnapshotCodec.VERSION;
     }
 
     /// FNV-1a of the snapshot.
     @Override
     public long digest() {
         long[] digest = {0xcbf29ce484222325L};
-        TopologySnapshot.write(
+        TopologySnapshotCodec.write(
                 state,
                 bytes -> {
                     while (bytes.hasRemaining()) {

@@ -21,10 +21,10 @@ final class TopologyState {
     static final String DEFAULT_VHOST = "/";
 
     /// Queues that one entry of the log may make before their ids outrun its offset.
-    private static final int ID_BITS_OF_ENTRY = 16;
+    private static final int QUEUE_ID_BITS_PER_ENTRY = 16;
 
     final TreeMap<String, VhostState> vhosts = new TreeMap<>();
-    final QueueIndex queues = new QueueIndex();
+    final TopologyQueueIndex queues = new TopologyQueueIndex();
     final TreeMap<PermissionKey, PermissionView> permissions = new TreeMap<>();
     final TreeMap<TopicPermissionKey, TopicPermissionView> topicPermissions = new TreeMap<>();
 
@@ -108,7 +108,7 @@ final class TopologyState {
     ///
     /// @param offset of the entry that declares it
     long newQueueId(long offset) {
-        lastQueueId = Math.max(lastQueueId + 1, offset << ID_BITS_OF_ENTRY);
+        lastQueueId = Math.max(lastQueueId + 1, offset << QUEUE_ID_BITS_PER_ENTRY);
         return lastQueueId;
     }
 
@@ -117,7 +117,7 @@ final class TopologyState {
     }
 
     int bindingCount() {
-        return vhosts.values().stream().mapToInt(VhostState::bindings).sum();
+        return vhosts.values().stream().mapToInt(VhostState::bindingCount).sum();
     }
 
     record PermissionKey(String user, String vhost) implements Comparable<PermissionKey> {

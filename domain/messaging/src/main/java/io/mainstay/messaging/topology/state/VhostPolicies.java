@@ -4,7 +4,7 @@ import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.PolicyView;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.topology.rules.EffectiveSettings;
-import io.mainstay.messaging.topology.rules.Policies;
+import io.mainstay.messaging.topology.rules.PolicyMatcher;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,49 +16,49 @@ import java.util.TreeMap;
 /// What is in effect is derived and stands in no snapshot: members that compile patterns differently would still agree on the state.
 final class VhostPolicies {
 
-    private final TreeMap<String, PolicyView> users = new TreeMap<>();
-    private final TreeMap<String, PolicyView> operators = new TreeMap<>();
-    private Policies compiledUsers = Policies.NONE;
-    private Policies compiledOperators = Policies.NONE;
+    private final TreeMap<String, PolicyView> userPolicies = new TreeMap<>();
+    private final TreeMap<String, PolicyView> operatorPolicies = new TreeMap<>();
+    private PolicyMatcher userMatcher = PolicyMatcher.NONE;
+    private PolicyMatcher operatorMatcher = PolicyMatcher.NONE;
 
-    Collection<PolicyView> users() {
-        return users.values();
+    Collection<PolicyView> userPolicies() {
+        return userPolicies.values();
     }
 
-    Collection<PolicyView> operators() {
-        return operators.values();
+    Collection<PolicyView> operatorPolicies() {
+        return operatorPolicies.values();
     }
 
     int count(boolean operator) {
-        return of(operator).size();
+        return policiesOfKind(operator).size();
     }
 
     @Nullable PolicyView find(String name, boolean operator) {
-        return of(operator).get(name);
+        return policiesOfKind(operator).get(name);
     }
 
     void put(PolicyView policy) {
-        of(policy.operator()).put(policy.name(), policy);
+        policiesOfKind(policy.operator()).put(policy.name(), policy);
         compile();
     }
 
     void remove(String name, boolean operator) {
-        of(operator).remove(name);
+        policiesOfKind(operator).remove(name);
         compile();
     }
 
-    private TreeMap<String, PolicyView> of(boolean operator) {
-        return operator ? operators : users;
+    private TreeMap<String, PolicyView> policiesOfKind(boolean operator) {
+        return operator ? operatorPolicies : userPolicies;
     }
 
     private void compile() {
-        compiledUsers = Policies.of(users.values());
-        compiledOperators = Policies.of(operators.values());
+        userMatcher = PolicyMatcher.of(userPolicies.values());
+        operatorMatcher = PolicyMatcher.of(operatorPolicies.values());
     }
 
     /// The exchange as it is under these policies.
-    ExchangeView applied(ExchangeView x) {
-        PolicyView policy = compiledUsers.ofExchange(x.name());
+    ExchangeView applyTo(ExchangeView x) {
+        PolicyView policy = userMatcher.matchExchange(x.name());
         return new ExchangeView(
                 x.vhost(),
                 x.name(),
@@ -69,14 +69,14 @@ final class VhostPolicies {
                 x.autoDelete(),
                 x.internal(),
                 x.arguments(),
-                EffectiveSettings.alternate(x.arguments(), policy),
+                EffectiveSettings.alternateExchange(x.arguments(), policy),
                 nameOf(policy));
     }
 
     /// The queue as it is under these policies.
-    QueueView applied(QueueView q) {
-        PolicyView policy = compiledUsers.ofQueue(q.name(), q.type());
-        PolicyView operator = compiledOperators.ofQueue(q.name(), q.type());
+    QueueView applyTo(QueueView q) {
+        PolicyView policy = userMatcher.matchQueue(q.name(), q.type());
+        PolicyView operator = operatorMatcher.matchQueue(q.name(), q.type());
         return new QueueView(
                 q.id(),
                 q.group(),

@@ -7,11 +7,11 @@ import io.mainstay.messaging.api.PolicyView;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.api.VhostProfile;
-import io.mainstay.messaging.topology.view.Destination;
+import io.mainstay.messaging.topology.view.BindingDestination;
 import io.mainstay.messaging.topology.view.PersistentMap;
-import io.mainstay.messaging.topology.view.PublishedVhost;
+import io.mainstay.messaging.topology.view.ImmutableVhostView;
 import io.mainstay.messaging.topology.view.RoutedExchange;
-import io.mainstay.messaging.topology.view.Target;
+import io.mainstay.messaging.topology.view.BindingTarget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ import java.util.List;
 final class VhostState {
 
     private final String name;
-    private final QueueIndex index;
+    private final TopologyQueueIndex index;
     private final VhostPolicies policies = new VhostPolicies();
     private final EnumMap<VhostLimit, Long> limits = new EnumMap<>(VhostLimit.class);
     private VhostProfile profile;
@@ -36,12 +36,12 @@ final class VhostState {
     private PersistentMap<String, RoutedExchange> exchanges = PersistentMap.empty();
     private PersistentMap<String, QueueView> queues = PersistentMap.empty();
     private PersistentMap<String, QueueView> delayQueues = PersistentMap.empty();
-    private PersistentMap<Destination, PersistentMap<BindingView, Long>> incoming =
+    private PersistentMap<BindingDestination, PersistentMap<BindingView, Long>> incoming =
             PersistentMap.empty();
-    private int bindings;
+    private int bindingCount;
     private long lastBindingNumber;
 
-    VhostState(String name, VhostProfile profile, QueueIndex index) {
+    VhostState(String name, VhostProfile profile, TopologyQueueIndex index) {
         this.name = name;
         this.profile = profile;
         this.index = index;
@@ -84,8 +84,8 @@ final class VhostState {
         return queues;
     }
 
-    int bindings() {
-        return bindings;
+    int bindingCount() {
+        return bindingCount;
     }
 
     long lastBindingNumber() {
@@ -106,7 +106,7 @@ final class VhostState {
     }
 
     boolean hasBindingsFrom(String exchange) {
-        return !routed(exchange).bindings().isEmpty();
+        return !requireExchange(exchange).bindings().isEmpty();
     }
 
     boolean hasBinding(BindingView binding) {
@@ -115,8 +115,8 @@ final class VhostState {
     }
 
     void add(ExchangeView exchange) {
-        ExchangeView inEffect = policies.applied(exchange);
-        exchanges = exchanges.with(exchange.name(), RoutedExchange.of(inEffect));
+        ExchangeView effective = policies.applyTo(exchange);
+        exchanges = exchanges.with(exchange.name(), RoutedExchange.of(effective));
         QueueView delayQueue = exchange.delayQueue();
         if (delayQueue != null) {
             delayQueues = delayQueues.with(exchange.name(), delayQueue);
@@ -124,10 +124,10 @@ final class VhostState {
     }
 
     QueueView add(QueueView queue) {
-        QueueView inEffect = policies.applied(queue);
-        queues = queues.with(queue.name(), inEffect);
-        index.put(inEffect);
-        return inEffect;
+        QueueView effective = policies.applyTo(queue);
+        queues = queues.with(queue.name(), effective);
+        index.put(effective);
+        return effective;
     }
 
     /// @param binding whose ends are there, and which is not
@@ -136,82 +136,82 @@ final class VhostState {
     }
 
     void add(BindingView binding, long number) {
-        Target target = target(binding);
+        BindingTarget target = target(binding);
         exchanges =
                 exchanges.with(
-                        binding.source(), routed(binding.source()).with(binding, number, target));
-        Destination destination = destination(binding);
+                        binding.source(), requireExchange(binding.source()).with(binding, number, target));
+        BindingDestination destination = destination(binding);
         incoming = incoming.with(destination, bindingsTo(destination).with(binding, number));
-        bindings++;
+        bindingCount++;
     }
 
     void remove(BindingView binding) {
-        Deque<String> empty = new ArrayDeque<>();
-        detach(binding, empty);
-        removeEmpty(empty);
+        Deque<String> unused = new ArrayDeque<>();
+        detach(binding, unused);
+        removeUnusedExchanges(unused);
     }
 
     void remove(QueueView queue) {
-        Deque<String> empty = new ArrayDeque<>();
-        bindingsTo(new Destination(queue.name(), false))
+        Deque<String> unused = new ArrayDeque<>();
+        bindingsTo(new BindingDestination(queue.name(), false))
                 .keys()
-                .forEach(binding -> detach(binding, empty));
+                .forEach(binding -> detach(binding, unused));
         queues = queues.without(queue.name());
         index.remove(queue);
-        removeEmpty(empty);
+        removeUnusedExchanges(unused);
     }
 
     void remove(ExchangeView exchange) {
-        Deque<String> empty = new ArrayDeque<>();
-        removeExchange(exchange.name(), empty);
-        removeEmpty(empty);
+        Deque<String> unused = new ArrayDeque<>();
+        removeExchange(exchange.name(), unused);
+        removeUnusedExchanges(unused);
     }
 
     /// By a list and not by calls within calls: chains of exchanges may be long.
-    private void removeEmpty(Deque<String> empty) {
-        for (String exchange = empty.poll(); exchange != null; exchange = empty.poll()) {
+    private void removeUnusedExchanges(Deque<String> unused) {
+        for (String exchange = unused.poll(); exchange != null; exchange = unused.poll()) {
             if (exchanges.get(exchange) != null) {
-                removeExchange(exchange, empty);
+                removeExchange(exchange, unused);
             }
         }
     }
 
-    private void removeExchange(String exchange, Deque<String> empty) {
-        bindingsTo(new Destination(exchange, true))
+    private void removeExchange(String exchange, Deque<String> unused) {
+        bindingsTo(new BindingDestination(exchange, true))
                 .keys()
-                .forEach(binding -> detach(binding, empty));
-        routed(exchange).bindings().keys().forEach(binding -> detach(binding, new ArrayDeque<>()));
+                .forEach(binding -> detach(binding, unused));
+        requireExchange(exchange).bindings().keys().forEach(binding -> detach(binding, new ArrayDeque<>()));
         exchanges = exchanges.without(exchange);
         delayQueues = delayQueues.without(exchange);
     }
 
-    private void detach(BindingView binding, Deque<String> empty) {
-        RoutedExchange rest = routed(binding.source()).without(binding, target(binding));
-        exchanges = exchanges.with(binding.source(), rest);
-        Destination destination = destination(binding);
-        PersistentMap<BindingView, Long> others = bindingsTo(destination).without(binding);
+    private void detach(BindingView binding, Deque<String> unused) {
+        RoutedExchange updated = requireExchange(binding.source()).without(binding, target(binding));
+        exchanges = exchanges.with(binding.source(), updated);
+        BindingDestination destination = destination(binding);
+        PersistentMap<BindingView, Long> remaining = bindingsTo(destination).without(binding);
         incoming =
-                others.isEmpty()
+                remaining.isEmpty()
                         ? incoming.without(destination)
-                        : incoming.with(destination, others);
-        bindings--;
-        if (rest.view().autoDelete() && rest.bindings().isEmpty()) {
-            empty.add(binding.source());
+                        : incoming.with(destination, remaining);
+        bindingCount--;
+        if (updated.view().autoDelete() && updated.bindings().isEmpty()) {
+            unused.add(binding.source());
         }
     }
 
     /// Policies have changed: every queue and exchange is looked at, and what is another thing now is replaced, in routes too.
     void applyPolicies() {
         for (RoutedExchange exchange : exchanges.values()) {
-            ExchangeView inEffect = policies.applied(exchange.view());
-            if (!inEffect.equals(exchange.view())) {
-                exchanges = exchanges.with(inEffect.name(), exchange.withView(inEffect));
+            ExchangeView effective = policies.applyTo(exchange.view());
+            if (!effective.equals(exchange.view())) {
+                exchanges = exchanges.with(effective.name(), exchange.withView(effective));
             }
         }
         for (QueueView queue : queues.values()) {
-            QueueView inEffect = policies.applied(queue);
-            if (!inEffect.equals(queue)) {
-                replace(queue, inEffect);
+            QueueView effective = policies.applyTo(queue);
+            if (!effective.equals(queue)) {
+                replace(queue, effective);
             }
         }
     }
@@ -219,19 +219,19 @@ final class VhostState {
     private void replace(QueueView before, QueueView after) {
         queues = queues.with(after.name(), after);
         index.put(after);
-        for (BindingView binding : bindingsTo(new Destination(after.name(), false)).keys()) {
+        for (BindingView binding : bindingsTo(new BindingDestination(after.name(), false)).keys()) {
             RoutedExchange source =
-                    routed(binding.source())
+                    requireExchange(binding.source())
                             .retargeted(
-                                    binding, new Target.ToQueue(before), new Target.ToQueue(after));
+                                    binding, new BindingTarget.ToQueue(before), new BindingTarget.ToQueue(after));
             exchanges = exchanges.with(binding.source(), source);
         }
     }
 
-    PublishedVhost view() {
-        List<PolicyView> all = new ArrayList<>(policies.users());
-        all.addAll(policies.operators());
-        return new PublishedVhost(
+    ImmutableVhostView view() {
+        List<PolicyView> all = new ArrayList<>(policies.userPolicies());
+        all.addAll(policies.operatorPolicies());
+        return new ImmutableVhostView(
                 name,
                 profile,
                 incarnation,
@@ -243,26 +243,26 @@ final class VhostState {
                 new EnumMap<>(limits));
     }
 
-    private RoutedExchange routed(String exchange) {
+    private RoutedExchange requireExchange(String exchange) {
         return Check.present(exchanges.get(exchange), "no exchange '%s'", exchange);
     }
 
-    private PersistentMap<BindingView, Long> bindingsTo(Destination destination) {
+    private PersistentMap<BindingView, Long> bindingsTo(BindingDestination destination) {
         PersistentMap<BindingView, Long> found = incoming.get(destination);
         return found == null ? PersistentMap.empty() : found;
     }
 
-    private Target target(BindingView binding) {
+    private BindingTarget target(BindingView binding) {
         return binding.toExchange()
-                ? new Target.ToExchange(binding.destination())
-                : new Target.ToQueue(
+                ? new BindingTarget.ToExchange(binding.destination())
+                : new BindingTarget.ToQueue(
                         Check.present(
                                 queues.get(binding.destination()),
                                 "no queue '%s'",
                                 binding.destination()));
     }
 
-    private static Destination destination(BindingView binding) {
-        return new Destination(binding.destination(), binding.toExchange());
+    private static BindingDestination destination(BindingView binding) {
+        return new BindingDestination(binding.destination(), binding.toExchange());
     }
 }

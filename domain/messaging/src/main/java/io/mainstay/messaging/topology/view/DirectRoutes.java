@@ -6,31 +6,31 @@ import io.mainstay.messaging.message.FieldTable;
 import java.util.function.Supplier;
 
 /// Routing key equals binding key.
-record DirectRoutes(PersistentMap<String, Targets> byKey) implements Routes {
+record DirectRoutes(PersistentMap<String, BindingTargetSet> byKey) implements ExchangeRoutes {
 
     static final DirectRoutes NONE = new DirectRoutes(PersistentMap.empty());
 
     @Override
-    public DirectRoutes with(BindingView binding, long number, Target target) {
+    public DirectRoutes with(BindingView binding, long number, BindingTarget target) {
         String key = binding.routingKey();
-        return new DirectRoutes(byKey.with(key, known(key).with(target)));
+        return new DirectRoutes(byKey.with(key, precomputedTargets(key).with(target)));
     }
 
     @Override
-    public DirectRoutes without(BindingView binding, Target target) {
+    public DirectRoutes without(BindingView binding, BindingTarget target) {
         String key = binding.routingKey();
-        Targets rest = known(key).without(target);
-        return new DirectRoutes(rest.isEmpty() ? byKey.without(key) : byKey.with(key, rest));
+        BindingTargetSet remaining = precomputedTargets(key).without(target);
+        return new DirectRoutes(remaining.isEmpty() ? byKey.without(key) : byKey.with(key, remaining));
     }
 
     @Override
-    public Targets known(String routingKey) {
-        Targets targets = byKey.get(routingKey);
-        return targets == null ? Targets.NONE : targets;
+    public BindingTargetSet precomputedTargets(String routingKey) {
+        BindingTargetSet targets = byKey.get(routingKey);
+        return targets == null ? BindingTargetSet.NONE : targets;
     }
 
     @Override
-    public void route(String routingKey, Supplier<FieldTable> headers, Reached reached) {
-        reached.targets(known(routingKey));
+    public void route(String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
+        collector.addAll(precomputedTargets(routingKey));
     }
 }

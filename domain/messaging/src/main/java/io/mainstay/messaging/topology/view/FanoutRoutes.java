@@ -6,27 +6,27 @@ import io.mainstay.messaging.message.FieldTable;
 import java.util.function.Supplier;
 
 /// Everything goes everywhere.
-record FanoutRoutes(Targets all) implements Routes {
+record FanoutRoutes(BindingTargetSet all) implements ExchangeRoutes {
 
-    static final FanoutRoutes NONE = new FanoutRoutes(Targets.NONE);
+    static final FanoutRoutes NONE = new FanoutRoutes(BindingTargetSet.NONE);
 
     @Override
-    public FanoutRoutes with(BindingView binding, long number, Target target) {
+    public FanoutRoutes with(BindingView binding, long number, BindingTarget target) {
         return new FanoutRoutes(all.with(target));
     }
 
     @Override
-    public FanoutRoutes without(BindingView binding, Target target) {
+    public FanoutRoutes without(BindingView binding, BindingTarget target) {
         return new FanoutRoutes(all.without(target));
     }
 
     @Override
-    public Targets known(String routingKey) {
+    public BindingTargetSet precomputedTargets(String routingKey) {
         return all;
     }
 
     @Override
-    public void route(String routingKey, Supplier<FieldTable> headers, Reached reached) {
-        reached.targets(all);
+    public void route(String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
+        collector.addAll(all);
     }
 }

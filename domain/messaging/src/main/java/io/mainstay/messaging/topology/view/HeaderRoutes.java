@@ -9,46 +9,46 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /// Bindings whose arguments fit the headers of a message. Each is looked at for each message.
-final class HeaderRoutes implements Routes {
+final class HeaderRoutes implements ExchangeRoutes {
 
     static final HeaderRoutes NONE = new HeaderRoutes(PersistentMap.empty());
 
-    private final PersistentMap<BindingView, Wanted> byBinding;
+    private final PersistentMap<BindingView, CompiledBinding> byBinding;
 
     // As in Targets: written by any reader, always with the same content.
-    private @Nullable List<Wanted> all;
+    private @Nullable List<CompiledBinding> cachedBindings;
 
-    private HeaderRoutes(PersistentMap<BindingView, Wanted> byBinding) {
+    private HeaderRoutes(PersistentMap<BindingView, CompiledBinding> byBinding) {
         this.byBinding = byBinding;
     }
 
     @Override
-    public HeaderRoutes with(BindingView binding, long number, Target target) {
-        Wanted wanted = new Wanted(HeaderMatch.of(binding.arguments()), target);
-        return new HeaderRoutes(byBinding.with(binding, wanted));
+    public HeaderRoutes with(BindingView binding, long number, BindingTarget target) {
+        CompiledBinding compiled = new CompiledBinding(HeaderBindingMatcher.of(binding.arguments()), target);
+        return new HeaderRoutes(byBinding.with(binding, compiled));
     }
 
     @Override
-    public HeaderRoutes without(BindingView binding, Target target) {
+    public HeaderRoutes without(BindingView binding, BindingTarget target) {
         return new HeaderRoutes(byBinding.without(binding));
     }
 
     @Override
-    public void route(String routingKey, Supplier<FieldTable> headers, Reached reached) {
-        List<Wanted> wanted = all;
-        if (wanted == null) {
-            wanted = List.copyOf(byBinding.values());
-            all = wanted;
+    public void route(String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
+        List<CompiledBinding> compiled = cachedBindings;
+        if (compiled == null) {
+            compiled = List.copyOf(byBinding.values());
+            cachedBindings = compiled;
         }
-        if (!wanted.isEmpty()) {
+        if (!compiled.isEmpty()) {
             FieldTable table = headers.get();
-            for (Wanted each : wanted) {
-                if (each.match.matches(table)) {
-                    reached.target(each.target);
+            for (CompiledBinding each : compiled) {
+                if (each.matcher.matches(table)) {
+                    collector.add(each.target);
                 }
             }
         }
     }
 
-    private record Wanted(HeaderMatch match, Target target) {}
+    private record CompiledBinding(HeaderBindingMatcher matcher, BindingTarget target) {}
 }

@@ -43,7 +43,7 @@ public final class PersistentMap<K, V> {
         int hash = spread(key);
         Node node = root;
         for (int shift = 0; ; shift += BITS) {
-            Object found = node.at(hash, shift);
+            Object found = node.slotForHash(hash, shift);
             if (found instanceof Node next) {
                 node = next;
             } else {
@@ -89,28 +89,28 @@ public final class PersistentMap<K, V> {
     /// Tells the values that are otherwise than in an earlier map, in time that grows with the changes between them: what both share is not looked at. A value
     /// that is the same may be told as gone and as come.
     @SuppressWarnings("unchecked")
-    public void differences(
-            PersistentMap<K, V> before, Consumer<? super V> gone, Consumer<? super V> come) {
-        differences(before.root, root, (Consumer<Object>) gone, (Consumer<Object>) come);
+    public void diff(
+            PersistentMap<K, V> before, Consumer<? super V> removed, Consumer<? super V> added) {
+        diff(before.root, root, (Consumer<Object>) removed, (Consumer<Object>) added);
     }
 
-    private static void differences(
+    private static void diff(
             @Nullable Object before,
             @Nullable Object after,
-            Consumer<Object> gone,
-            Consumer<Object> come) {
+            Consumer<Object> removed,
+            Consumer<Object> added) {
         if (before == after) {
             return;
         }
         if (before instanceof Node earlier && after instanceof Node later) {
-            for (int places = earlier.bitmap | later.bitmap; places != 0; ) {
-                int bit = Integer.lowestOneBit(places);
-                places ^= bit;
-                differences(earlier.of(bit), later.of(bit), gone, come);
+            for (int bits = earlier.bitmap | later.bitmap; bits != 0; ) {
+                int bit = Integer.lowestOneBit(bits);
+                bits ^= bit;
+                diff(earlier.slotForBit(bit), later.slotForBit(bit), removed, added);
             }
         } else {
-            Node.forEach(before, (key, value) -> gone.accept(value));
-            Node.forEach(after, (key, value) -> come.accept(value));
+            Node.forEach(before, (key, value) -> removed.accept(value));
+            Node.forEach(after, (key, value) -> added.accept(value));
         }
     }
 
@@ -171,13 +171,13 @@ public final class PersistentMap<K, V> {
             return Integer.bitCount(bitmap & (bit - 1));
         }
 
-        @Nullable Object at(int hash, int shift) {
+        @Nullable Object slotForHash(int hash, int shift) {
             int bit = bit(hash, shift);
             return (bitmap & bit) == 0 ? null : slots[index(bit)];
         }
 
         /// What is at a place; `null`: nothing.
-        @Nullable Object of(int bit) {
+        @Nullable Object slotForBit(int bit) {
             return (bitmap & bit) == 0 ? null : slots[index(bit)];
         }
 
@@ -185,42 +185,42 @@ public final class PersistentMap<K, V> {
             int bit = bit(hash, shift);
             int index = index(bit);
             if ((bitmap & bit) == 0) {
-                Object[] more = new Object[slots.length + 1];
-                System.arraycopy(slots, 0, more, 0, index);
-                System.arraycopy(slots, index, more, index + 1, slots.length - index);
-                more[index] = new Entry(hash, key, value, null);
-                return new Node(bitmap | bit, more);
+                Object[] grown = new Object[slots.length + 1];
+                System.arraycopy(slots, 0, grown, 0, index);
+                System.arraycopy(slots, index, grown, index + 1, slots.length - index);
+                grown[index] = new Entry(hash, key, value, null);
+                return new Node(bitmap | bit, grown);
             }
-            return replaced(index, joined(slots[index], hash, shift, key, value));
+            return replaced(index, insertIntoSlot(slots[index], hash, shift, key, value));
         }
 
-        private static Object joined(Object there, int hash, int shift, Object key, Object value) {
-            if (there instanceof Node node) {
+        private static Object insertIntoSlot(Object existing, int hash, int shift, Object key, Object value) {
+            if (existing instanceof Node node) {
                 return node.with(hash, shift + BITS, key, value);
             }
-            Entry entry = (Entry) there;
+            Entry entry = (Entry) existing;
             if (entry.hash == hash) {
                 return entry.with(key, value);
             }
             // Two hashes that were equal so far: push the one that is there a level down.
-            int below = shift + BITS;
-            Node alone = new Node(bit(entry.hash, below), new Object[] {entry});
-            return alone.with(hash, below, key, value);
+            int nextShift = shift + BITS;
+            Node child = new Node(bit(entry.hash, nextShift), new Object[] {entry});
+            return child.with(hash, nextShift, key, value);
         }
 
         /// @param key must be in it
         Node without(int hash, int shift, Object key) {
             int bit = bit(hash, shift);
             int index = index(bit);
-            @Nullable Object rest =
+            @Nullable Object remaining =
                     slots[index] instanceof Node node
                             ? node.without(hash, shift + BITS, key)
                             : ((Entry) slots[index]).without(key);
-            if (rest instanceof Node node && node.slots.length == 1) {
+            if (remaining instanceof Node node && node.slots.length == 1) {
                 // Paths do not stay longer than they must be.
-                rest = node.slots[0] instanceof Entry ? node.slots[0] : rest;
+                remaining = node.slots[0] instanceof Entry ? node.slots[0] : remaining;
             }
-            return rest == null ? removed(bit, index) : replaced(index, rest);
+            return remaining == null ? removed(bit, index) : replaced(index, remaining);
         }
 
         private Node replaced(int index, Object slot) {
@@ -230,10 +230,10 @@ public final class PersistentMap<K, V> {
         }
 
         private Node removed(int bit, int index) {
-            Object[] fewer = new Object[slots.length - 1];
-            System.arraycopy(slots, 0, fewer, 0, index);
-            System.arraycopy(slots, index + 1, fewer, index, fewer.length - index);
-            return new Node(bitmap & ~bit, fewer);
+            Object[] shrunk = new Object[slots.length - 1];
+            System.arraycopy(slots, 0, shrunk, 0, index);
+            System.arraycopy(slots, index + 1, shrunk, index, shrunk.length - index);
+            return new Node(bitmap & ~bit, shrunk);
         }
 
         void forEach(BiConsumer<Object, Object> action) {

@@ -14,28 +14,28 @@ class AbandonedUploadTest {
 
     private static final long MINUTES = 60_000;
 
-    private final AwayGroup group = new AwayGroup();
+    private final FakeQueueGroup group = new FakeQueueGroup();
 
     @Test
-    void theLeaderLetsTimePassInTheLogWhenItIsOver() {
+    void leaderProposesNoOpWhenUploadExpires() {
         group.machine.apply(1, group.nowMs(), new Chunk(5, 9, 1_000, 50));
         group.dispatcher.submit(() -> {});
-        group.pass(10 * MINUTES - 1_000);
+        group.advanceMs(10 * MINUTES - 1_000);
         assertThat(settles()).isEmpty();
-        group.pass(1_200);
+        group.advanceMs(1_200);
         assertThat(settles()).isNotEmpty();
         Settle passing = settles().getFirst();
         assertThat(passing.ranges()).isEmpty();
         group.machine.apply(2, group.nowMs(), passing);
         assertThat(group.machine.livePayloadBytes()).isZero();
         assertThat(group.machine.payloadsNeededFrom()).isEqualTo(Long.MAX_VALUE);
-        group.controlled.clear();
-        group.pass(MINUTES);
+        group.controlCommands.clear();
+        group.advanceMs(MINUTES);
         assertThat(settles()).isEmpty();
     }
 
     private List<Settle> settles() {
-        return group.controlled.stream()
+        return group.controlCommands.stream()
                 .filter(Settle.class::isInstance)
                 .map(Settle.class::cast)
                 .toList();

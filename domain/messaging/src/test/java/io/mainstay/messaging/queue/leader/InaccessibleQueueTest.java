@@ -21,15 +21,15 @@ class InaccessibleQueueTest {
 
     private static final String DOWN = "queue 'orders' in vhost '/' is down or inaccessible";
 
-    private final AwayGroup group = new AwayGroup();
+    private final FakeQueueGroup group = new FakeQueueGroup();
     private final QueueSession session = group.open();
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
 
     private QueueConsumer consume() {
         return consume(session, group);
     }
 
-    private QueueConsumer consume(QueueSession session, AwayGroup group) {
+    private QueueConsumer consume(QueueSession session, FakeQueueGroup group) {
         return session.consume(
                 group.queue,
                 new ConsumerSpec("tag", false, false, 0, 0, null, new StreamOffset.Next()),
@@ -38,158 +38,158 @@ class InaccessibleQueueTest {
 
     private final class Listener implements DeliveryListener {
         @Override
-        public void subscribed(QueueConsumer consumer) {
-            heard.add("subscribed");
+        public void onSubscribed(QueueConsumer consumer) {
+            events.add("subscribed");
         }
 
         @Override
-        public void refused(QueueConsumer consumer, Reason reason, String message) {
-            heard.add("consume: " + reason + " " + message);
+        public void onRejected(QueueConsumer consumer, Reason reason, String message) {
+            events.add("consume: " + reason + " " + message);
         }
 
         @Override
-        public void delivered(QueueConsumer consumer, Delivery delivery) {
-            heard.add("delivered");
+        public void onDelivery(QueueConsumer consumer, Delivery delivery) {
+            events.add("delivered");
         }
 
         @Override
-        public void deliveredAll() {}
+        public void onDeliveryBatchEnd() {}
 
         @Override
-        public void cancelled(QueueConsumer consumer, String why) {
-            heard.add("cancelled: " + why);
+        public void onCancelled(QueueConsumer consumer, String reason) {
+            events.add("cancelled: " + reason);
         }
 
         @Override
-        public void timedOut(QueueConsumer consumer, long sequence, long timeoutMs) {
-            heard.add("timed out");
+        public void onAckTimeout(QueueConsumer consumer, long sequence, long timeoutMs) {
+            events.add("timed out");
         }
     }
 
-    private void askAll() {
+    private void sendAllRequests() {
         consume();
-        session.get(group.queue, false, outcome -> heard.add("get: " + outcome));
+        session.get(group.queue, false, outcome -> events.add("get: " + outcome));
         session.peek(
                 group.queue,
                 1,
                 1,
-                found -> heard.add("peek: " + found),
-                refused -> heard.add("peek: " + refused));
+                found -> events.add("peek: " + found),
+                rejection -> events.add("peek: " + rejection));
         session.inspect(
                 group.queue,
-                stats -> heard.add("inspect: " + stats),
-                refused -> heard.add("inspect: " + refused));
-        session.purge(group.queue, outcome -> heard.add("purge: " + outcome));
-        session.delete(group.queue, false, false, outcome -> heard.add("delete: " + outcome));
-        var one = new Transaction.Settled(group.queue, null, 0, QueueSession.Settlement.ACK);
+                stats -> events.add("inspect: " + stats),
+                rejection -> events.add("inspect: " + rejection));
+        session.purge(group.queue, outcome -> events.add("purge: " + outcome));
+        session.delete(group.queue, false, false, outcome -> events.add("delete: " + outcome));
+        var one = new Transaction.PendingSettlement(group.queue, null, 0, QueueSession.Settlement.ACK);
         session.commit(
-                new Transaction(List.of(), List.of(one)), done -> heard.add("commit: " + done));
+                new Transaction(List.of(), List.of(one)), done -> events.add("commit: " + done));
     }
 
-    private void assertAllRefused() {
-        assertThat(heard).hasSize(7);
-        assertThat(heard.getLast()).isEqualTo("commit: false");
-        assertThat(heard.subList(0, 6))
+    private void assertAllRejected() {
+        assertThat(events).hasSize(7);
+        assertThat(events.getLast()).isEqualTo("commit: false");
+        assertThat(events.subList(0, 6))
                 .allSatisfy(each -> assertThat(each).contains("INACCESSIBLE").contains(DOWN));
     }
 
     @Test
-    void consumersHearOfItAtOnce() {
+    void consumersAreCancelledImmediately() {
         consume();
         group.fence();
-        assertThat(heard).hasSize(2).first().isEqualTo("subscribed");
-        assertThat(heard.getLast()).startsWith("cancelled: " + DOWN);
+        assertThat(events).hasSize(2).first().isEqualTo("subscribed");
+        assertThat(events.getLast()).startsWith("cancelled: " + DOWN);
     }
 
     @Test
-    void whatIsAskedWaitsForAGroupThatComesBack() {
+    void requestsWaitForGroupToRecover() {
         group.fence();
         consume();
-        session.get(group.queue, false, outcome -> heard.add("get: " + outcome));
-        group.pass(9_000);
-        assertThat(heard).isEmpty();
-        group.comeBack();
-        assertThat(heard).containsExactly("subscribed", "get: Empty[]");
-        group.pass(20_000);
-        assertThat(heard).hasSize(2);
+        session.get(group.queue, false, outcome -> events.add("get: " + outcome));
+        group.advanceMs(9_000);
+        assertThat(events).isEmpty();
+        group.recover();
+        assertThat(events).containsExactly("subscribed", "get: Empty[]");
+        group.advanceMs(20_000);
+        assertThat(events).hasSize(2);
     }
 
     @Test
-    void afterTenSecondsItIsRefused() {
+    void requestsAreRejectedAfterTenSeconds() {
         group.fence();
-        askAll();
-        group.pass(9_900);
-        assertThat(heard).isEmpty();
-        group.pass(200);
-        assertAllRefused();
+        sendAllRequests();
+        group.advanceMs(9_900);
+        assertThat(events).isEmpty();
+        group.advanceMs(200);
+        assertAllRejected();
         // Whoever asks now does not wait.
-        heard.clear();
-        askAll();
-        group.pass(10);
-        assertAllRefused();
+        events.clear();
+        sendAllRequests();
+        group.advanceMs(10);
+        assertAllRejected();
     }
 
     @Test
-    void aGroupThatStaysFencedIsNotWaitedFor() {
+    void requestsToPermanentlyFencedGroupDoNotWait() {
         group.fence();
-        group.pass(1_000);
-        askAll();
-        group.giveUp();
-        group.pass(10);
-        assertAllRefused();
+        group.advanceMs(1_000);
+        sendAllRequests();
+        group.fencePermanently();
+        group.advanceMs(10);
+        assertAllRejected();
     }
 
     @Test
-    void aSessionThatClosesWaitsForNothingAndLeavesNothingBehind() {
+    void sessionClosesImmediatelyAndLeavesNoConsumer() {
         group.fence();
         consume();
-        session.close(() -> heard.add("closed"));
-        group.pass(10);
-        assertThat(heard).containsExactly("closed");
-        group.comeBack();
-        assertThat(heard).containsExactly("closed");
+        session.close(() -> events.add("closed"));
+        group.advanceMs(10);
+        assertThat(events).containsExactly("closed");
+        group.recover();
+        assertThat(events).containsExactly("closed");
         assertThat(group.dispatcher.stats(group.queue.id()).consumers()).isZero();
     }
 
     @Test
-    void nobodyWaitsForTheEndOfAQueueWhoseGroupGoesAwayForGoodMeanwhile() {
-        AwayGroup group = new AwayGroup(true);
+    void cancelCompletesIfGroupIsPermanentlyFencedDuringAutoDelete() {
+        FakeQueueGroup group = new FakeQueueGroup(true);
         QueueConsumer consumer = consume(group.open(), group);
-        consumer.cancel(() -> heard.add("cancel-ok"));
+        consumer.cancel(() -> events.add("cancel-ok"));
         QueueSession other = group.open();
-        assertThat(heard).containsExactly("subscribed");
-        assertThat(group.deleting).hasSize(1);
+        assertThat(events).containsExactly("subscribed");
+        assertThat(group.pendingDeletions).hasSize(1);
         group.fence();
-        group.giveUp();
-        group.deleting.getFirst().run();
-        group.pass(10);
-        assertThat(heard).containsExactly("subscribed", "cancel-ok");
-        other.close(() -> heard.add("closed"));
-        group.pass(10);
-        assertThat(heard).endsWith("closed");
+        group.fencePermanently();
+        group.pendingDeletions.getFirst().run();
+        group.advanceMs(10);
+        assertThat(events).containsExactly("subscribed", "cancel-ok");
+        other.close(() -> events.add("closed"));
+        group.advanceMs(10);
+        assertThat(events).endsWith("closed");
     }
 
     @Test
-    void aSessionWhoseQueueGoesWithItWaitsNotForAGroupThatIsGone() {
-        AwayGroup group = new AwayGroup(true);
+    void closeCompletesIfGroupIsFencedDuringAutoDelete() {
+        FakeQueueGroup group = new FakeQueueGroup(true);
         QueueSession session = group.open();
         consume(session, group);
-        session.close(() -> heard.add("closed"));
-        assertThat(heard).containsExactly("subscribed");
+        session.close(() -> events.add("closed"));
+        assertThat(events).containsExactly("subscribed");
         group.fence();
-        group.deleting.getFirst().run();
-        group.pass(10);
-        assertThat(heard).containsExactly("subscribed", "closed");
+        group.pendingDeletions.getFirst().run();
+        group.advanceMs(10);
+        assertThat(events).containsExactly("subscribed", "closed");
     }
 
     @Test
-    void aSubscriptionThatIsCancelledMeanwhileDoesNotBegin() {
+    void subscriptionCancelledWhileWaitingDoesNotStart() {
         group.fence();
-        consume().cancel(() -> heard.add("cancel-ok"));
-        group.pass(10);
-        assertThat(heard).containsExactly("cancel-ok");
-        group.comeBack();
-        assertThat(heard).containsExactly("cancel-ok");
+        consume().cancel(() -> events.add("cancel-ok"));
+        group.advanceMs(10);
+        assertThat(events).containsExactly("cancel-ok");
+        group.recover();
+        assertThat(events).containsExactly("cancel-ok");
         assertThat(group.dispatcher.stats(group.queue.id()).consumers()).isZero();
     }
 }

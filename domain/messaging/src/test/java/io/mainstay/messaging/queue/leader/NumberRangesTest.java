@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 class NumberRangesTest {
 
     @Test
-    void holdsWhatASetHolds() {
+    void matchesSetModel() {
         RandomGenerator random = new SplittableRandom(1);
         NumberRanges ranges = new NumberRanges();
         TreeSet<Long> model = new TreeSet<>();

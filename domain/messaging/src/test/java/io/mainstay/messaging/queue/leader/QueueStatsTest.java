@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /// What a queue counts since this node leads it.
 class QueueStatsTest {
 
-    private final AwayGroup group = new AwayGroup();
+    private final FakeQueueGroup group = new FakeQueueGroup();
     private final long id = group.queue.id();
     private long address;
 
@@ -32,7 +32,7 @@ class QueueStatsTest {
     }
 
     @Test
-    void whatCameInOneBatchWithTheQueueItselfCounts() {
+    void publishesAppliedInSameBatchAsOpenAreCounted() {
         open();
         publish(1);
         publish(1);
@@ -46,13 +46,13 @@ class QueueStatsTest {
     }
 
     @Test
-    void whatWasThereBeforeThisNodeLedDoesNotCount() {
-        group.dispatcher.lost();
+    void messagesFromBeforeLeadershipAreNotCounted() {
+        group.dispatcher.onLeadershipLost();
         open();
         publish(1);
         publish(1);
         group.machine.publish(0);
-        group.dispatcher.gained();
+        group.dispatcher.onLeadershipGained();
         assertThat(stats().ready()).isEqualTo(1);
         assertThat(stats().published()).isZero();
         assertThat(stats().duplicates()).isZero();

@@ -20,7 +20,7 @@ import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommand.Truncate;
 import io.mainstay.messaging.queue.state.PublishReply;
 import io.mainstay.messaging.queue.state.QueueMachine;
-import io.mainstay.messaging.queue.state.SmallShapes;
+import io.mainstay.messaging.queue.state.SmallQueueMachines;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,18 +32,18 @@ import java.util.function.Supplier;
 /// The simulation of queues finds what it is there to find. That the same seeds without a bug are green is [QueueSimulationTest].
 class PlantedQueueBugsTest {
 
-    private static final int MOST_SEEDS = 5;
+    private static final int MAX_SEEDS = 5;
 
     enum Bug {
         /// The body of the oldest message is let go.
-        OLDEST_BODY_LET_GO(
+        OLDEST_PAYLOAD_RELEASED(
                 1,
                 () ->
-                        new QueuePlant() {
+                        new QueueBugInjector() {
                             @Override
                             StateMachine<QueueCommand, PublishReply> machine(
-                                    StateMachine<QueueCommand, PublishReply> sound) {
-                                return new WrappedMachine(sound) {
+                                    StateMachine<QueueCommand, PublishReply> original) {
+                                return new DelegatingQueueMachine(original) {
                                     @Override
                                     public long payloadsNeededFrom() {
                                         long lowest = super.payloadsNeededFrom();
@@ -57,14 +57,14 @@ class PlantedQueueBugsTest {
         RESERVATIONS_FORGOTTEN(
                 3,
                 () ->
-                        new QueuePlant() {
+                        new QueueBugInjector() {
                             @Override
-                            void gained(QueueMachine machine) {
-                                SmallShapes.forgetReservations(machine);
+                            void onLeadershipGained(QueueMachine machine) {
+                                SmallQueueMachines.forgetReservations(machine);
                             }
 
                             @Override
-                            boolean keepsStatesAlike() {
+                            boolean keepsReplicasIdentical() {
                                 return false;
                             }
                         },
@@ -73,10 +73,10 @@ class PlantedQueueBugsTest {
         INDEX_NOT_SYNCED(
                 1,
                 () ->
-                        new QueuePlant() {
+                        new QueueBugInjector() {
                             @Override
-                            BlockStore store(BlockStore sound) {
-                                return new WrappedBlocks(sound) {
+                            BlockStore store(BlockStore original) {
+                                return new DelegatingBlockStore(original) {
                                     @Override
                                     public void sync() {}
                                 };
@@ -87,10 +87,10 @@ class PlantedQueueBugsTest {
         INDEX_LEFT_BEHIND(
                 3,
                 () ->
-                        new QueuePlant() {
+                        new QueueBugInjector() {
                             @Override
-                            BlockStore store(BlockStore sound) {
-                                return new WrappedBlocks(sound) {
+                            BlockStore store(BlockStore original) {
+                                return new DelegatingBlockStore(original) {
                                     @Override
                                     public @Nullable String directory() {
                                         return null;
@@ -103,68 +103,68 @@ class PlantedQueueBugsTest {
         TRUNCATED_TOO_FAR(
                 1,
                 () ->
-                        QueuePlant.commands(
+                        QueueBugInjector.commands(
                                 command ->
                                         command instanceof Truncate(long stream, long upTo)
                                                 ? new Truncate(stream, upTo + 3)
                                                 : command),
                 "is within the bounds of the stream"),
         /// Who reads a stream misses some.
-        READER_PASSES_OVER(1, PlantedQueueBugsTest::passesOver, "is retained"),
+        READER_SKIPS_MESSAGES(1, PlantedQueueBugsTest::skipsDeliveries, "is retained"),
         /// The messages of a queue that is deleted stay.
         DELETED_QUEUE_STAYS(
                 1,
-                () -> QueuePlant.commands(command -> command instanceof Delete ? null : command),
+                () -> QueueBugInjector.commands(command -> command instanceof Delete ? null : command),
                 "is deleted and still there"),
         AUTO_DELETE_FORGOTTEN(
                 1,
                 () ->
-                        new QueuePlant() {
+                        new QueueBugInjector() {
                             @Override
-                            QueueView known(QueueView queue) {
+                            QueueView dispatcherView(QueueView queue) {
                                 return with(queue, false, queue.settings());
                             }
                         },
                 "has lost its last consumer and is there"),
         EXPIRES_TOO_EARLY(
                 1,
-                () -> QueuePlant.settings(known -> known.expiresMs() < 0 ? known : expires(known)),
+                () -> QueueBugInjector.settings(settings -> settings.expiresMs() < 0 ? settings : withShortExpiry(settings)),
                 "ms ago and goes"),
         /// A consumer keeps what it has for ever.
         TIMEOUT_FORGOTTEN(
-                1, () -> QueuePlant.settings(PlantedQueueBugsTest::patient), "and was not told"),
+                1, () -> QueueBugInjector.settings(PlantedQueueBugsTest::withoutConsumerTimeout), "and was not told"),
         /// All consumers are served where one should be: two at once, or one after another out of order.
         SINGLE_ACTIVE_FORGOTTEN(
-                1, () -> QueuePlant.settings(PlantedQueueBugsTest::serving), "single-"),
+                1, () -> QueueBugInjector.settings(PlantedQueueBugsTest::withoutSingleActive), "single-"),
         /// A delayed message is due too early.
-        DELAY_CUT(1, () -> QueuePlant.commands(PlantedQueueBugsTest::sooner), "comes too early"),
+        DELAY_CUT(1, () -> QueueBugInjector.commands(PlantedQueueBugsTest::shortenDelay), "comes too early"),
         /// What a publisher sends again is taken again.
-        NUMBERS_FORGOTTEN(
+        PUBLISH_DEDUP_SKIPPED(
                 3,
                 () ->
-                        QueuePlant.commands(
+                        QueueBugInjector.commands(
                                 command -> command instanceof Once once ? once.publish() : command),
                 " twice, as number "),
         /// A message is taken for a duplicate and is none.
         WRONG_DUPLICATES(
                 1,
                 () ->
-                        QueuePlant.commands(
+                        QueueBugInjector.commands(
                                 command ->
                                         command instanceof Once once && once.sequence() % 5 == 4
                                                 ? null
                                                 : command),
                 "did not take it"),
         /// What a node sends again, since it heard no answer, is taken again.
-        SENDERS_FORGOTTEN(
+        PROPOSAL_DEDUP_SKIPPED(
                 1,
-                () -> QueuePlant.commands(command -> command instanceof Numbered ? null : command),
+                () -> QueueBugInjector.commands(command -> command instanceof Numbered ? null : command),
                 " twice, as number "),
         /// What a node sends for the first time is taken for what it sent before.
         WRONG_REPEATS(
                 1,
                 () ->
-                        QueuePlant.commands(
+                        QueueBugInjector.commands(
                                 command ->
                                         command instanceof Numbered(long sender, long number)
                                                         && number % 5 == 4
@@ -172,12 +172,12 @@ class PlantedQueueBugsTest {
                                                 : command),
                 "did not take it"),
         /// A new leader does not ask what clients have in hand.
-        CLAIMS_FORGOTTEN(
+        UNACKED_RECOVERY_SKIPPED(
                 1,
                 () ->
-                        new QueuePlant() {
+                        new QueueBugInjector() {
                             @Override
-                            boolean awaitsClaims() {
+                            boolean recoversUnacked() {
                                 return false;
                             }
                         },
@@ -186,53 +186,53 @@ class PlantedQueueBugsTest {
         RETURNS_DROPPED(
                 1,
                 () ->
-                        new QueuePlant() {
+                        new QueueBugInjector() {
                             @Override
-                            Transaction transaction(Transaction sound) {
+                            Transaction transaction(Transaction original) {
                                 return new Transaction(
-                                        sound.publishes(),
-                                        sound.settles().stream()
+                                        original.publishes(),
+                                        original.settlements().stream()
                                                 .filter(one -> one.settlement() == Settlement.ACK)
                                                 .toList());
                             }
                         },
                 "not everything is consumed in time"),
         /// The pieces of a large body are put together in the wrong order.
-        PIECES_SWAPPED(1, PlantedQueueBugsTest::swapsPieces, "nobody sent message");
+        CHUNKS_SWAPPED(1, PlantedQueueBugsTest::swapsChunks, "nobody sent message");
 
         final int nodes;
-        final Supplier<QueuePlant> plant;
-        final String found;
+        final Supplier<QueueBugInjector> plant;
+        final String failurePattern;
 
         /// @param found what the failure says, as a pattern
-        Bug(int nodes, Supplier<QueuePlant> plant, String found) {
+        Bug(int nodes, Supplier<QueueBugInjector> plant, String failurePattern) {
             this.nodes = nodes;
             this.plant = plant;
-            this.found = found;
+            this.failurePattern = failurePattern;
         }
     }
 
-    private static QueuePlant passesOver() {
-        return new QueuePlant() {
-            private int told;
+    private static QueueBugInjector skipsDeliveries() {
+        return new QueueBugInjector() {
+            private int taskCount;
 
             @Override
-            Executor reader(Executor sound) {
+            Executor reader(Executor original) {
                 return task -> {
-                    if (++told % 20 != 0) {
-                        sound.execute(task);
+                    if (++taskCount % 20 != 0) {
+                        original.execute(task);
                     }
                 };
             }
         };
     }
 
-    private static QueuePlant swapsPieces() {
-        return new QueuePlant() {
+    private static QueueBugInjector swapsChunks() {
+        return new QueueBugInjector() {
             @Override
             StateMachine<QueueCommand, PublishReply> machine(
-                    StateMachine<QueueCommand, PublishReply> sound) {
-                return new WrappedMachine(sound) {
+                    StateMachine<QueueCommand, PublishReply> original) {
+                return new DelegatingQueueMachine(original) {
                     private @Nullable Chunk first;
 
                     @Override
@@ -259,7 +259,7 @@ class PlantedQueueBugsTest {
         };
     }
 
-    private static QueueCommand sooner(QueueCommand command) {
+    private static QueueCommand shortenDelay(QueueCommand command) {
         return command instanceof Publish publish && publish.ttlMs() > 0
                 ? new Publish(
                         publish.address(),
@@ -270,50 +270,50 @@ class PlantedQueueBugsTest {
                 : command;
     }
 
-    private static QueueSettings expires(QueueSettings known) {
-        return with(known, 50, known.singleActiveConsumer(), known.consumerTimeoutMs());
+    private static QueueSettings withShortExpiry(QueueSettings settings) {
+        return with(settings, 50, settings.singleActiveConsumer(), settings.consumerTimeoutMs());
     }
 
-    private static QueueSettings patient(QueueSettings known) {
-        return with(known, known.expiresMs(), known.singleActiveConsumer(), 0);
+    private static QueueSettings withoutConsumerTimeout(QueueSettings settings) {
+        return with(settings, settings.expiresMs(), settings.singleActiveConsumer(), 0);
     }
 
-    private static QueueSettings serving(QueueSettings known) {
-        return with(known, known.expiresMs(), false, known.consumerTimeoutMs());
+    private static QueueSettings withoutSingleActive(QueueSettings settings) {
+        return with(settings, settings.expiresMs(), false, settings.consumerTimeoutMs());
     }
 
     private static QueueSettings with(
-            QueueSettings known, long expiresMs, boolean single, long consumerTimeoutMs) {
+            QueueSettings settings, long expiresMs, boolean single, long consumerTimeoutMs) {
         return new QueueSettings(
-                known.messageTtlMs(),
+                settings.messageTtlMs(),
                 expiresMs,
-                known.maxLength(),
-                known.maxBytes(),
-                known.overflow(),
-                known.deadLetterExchange(),
-                known.deadLetterRoutingKey(),
-                known.maxPriority(),
+                settings.maxLength(),
+                settings.maxBytes(),
+                settings.overflow(),
+                settings.deadLetterExchange(),
+                settings.deadLetterRoutingKey(),
+                settings.maxPriority(),
                 single,
-                known.deliveryLimit(),
-                known.maxAgeMs(),
+                settings.deliveryLimit(),
+                settings.maxAgeMs(),
                 consumerTimeoutMs);
     }
 
     @ParameterizedTest
     @EnumSource
-    void isFound(Bug bug) {
+    void isDetected(Bug bug) {
         // To try one of them.
         assumeTrue(bug.name().matches(System.getProperty("mainstay.bug", ".*")));
         // The seed that is known to find this rare bug. An outdated value only costs time.
-        int first = bug == Bug.CLAIMS_FORGOTTEN ? 5 : 1;
+        int first = bug == Bug.UNACKED_RECOVERY_SKIPPED ? 5 : 1;
         String failure =
                 SimulationRunner.firstFailure(
                         first,
-                        MOST_SEEDS,
+                        MAX_SEEDS,
                         bug.nodes,
                         () -> FaultMix.withGoodClocks(3_000, 30),
                         () -> new QueueWorkload(bug.nodes == 1, bug.plant.get()));
         System.out.println(bug + ": " + failure);
-        assertThat(failure).isNotNull().containsPattern(bug.found);
+        assertThat(failure).isNotNull().containsPattern(bug.failurePattern);
     }
 }

@@ -21,41 +21,41 @@ class QueueSimulationTest {
     }
 
     @Test
-    void aLoneVoterLosesNoMessage() {
+    void singleVoterLosesNoMessage() {
         run("aLoneVoterLosesNoMessage", 2, 1);
     }
 
     /// A message passes a dozen threads and connections, each of which takes up to a millisecond here, and two syncs. Whatever looked at something every ten
     /// milliseconds, or waited for others, would show.
     @Test
-    void aConfirmWaitsForNoTimer() {
-        QueueWorkload workload = new QueueWorkload(false, QueuePlant.NONE).quiet();
+    void confirmDoesNotWaitForTimer() {
+        QueueWorkload workload = new QueueWorkload(false, QueueBugInjector.NONE).quiet();
         String failure =
                 SimulationRunner.firstFailure(
                         1, 3, () -> FaultMix.onlyNewLeaders(1_500, 0), () -> workload);
         assertThat(failure).isNull();
-        List<Long> all = workload.book().waitedNanos;
+        List<Long> all = workload.messageChecker().waitedNanos;
         // In the beginning nobody leads.
         List<Long> waited = all.subList(all.size() / 2, all.size()).stream().sorted().toList();
         assertThat(waited).hasSizeGreaterThan(200);
         assertThat(waited.getLast()).isLessThan(10_000_000);
     }
 
-    private static MessageBook.Counts run(String test, int seeds, int nodes) {
+    private static MessageChecker.Counts run(String test, int seeds, int nodes) {
         List<QueueWorkload> runs = new ArrayList<>();
-        MessageBook.Counts total = new MessageBook.Counts();
+        MessageChecker.Counts total = new MessageChecker.Counts();
         SimulationRunner.run(
                 "domain/messaging QueueSimulationTest#" + test,
                 seeds,
                 nodes,
                 () -> FaultMix.withGoodClocks(5_000, 30),
                 () -> {
-                    runs.forEach(run -> total.add(run.book().counts));
+                    runs.forEach(run -> total.add(run.messageChecker().counts));
                     runs.clear();
-                    runs.add(new QueueWorkload(nodes == 1, QueuePlant.NONE));
+                    runs.add(new QueueWorkload(nodes == 1, QueueBugInjector.NONE));
                     return runs.getFirst();
                 });
-        runs.forEach(run -> total.add(run.book().counts));
+        runs.forEach(run -> total.add(run.messageChecker().counts));
         System.out.println(total);
         assertThat(total.confirmed).isGreaterThan(total.sent / 4);
         assertThat(total.redelivered).isPositive();
@@ -68,11 +68,11 @@ class QueueSimulationTest {
         assertThat(total.streamed).isPositive();
         assertThat(total.truncated).isPositive();
         assertThat(total.timedOut).isPositive();
-        assertThat(total.handOvers).isPositive();
+        assertThat(total.activeConsumerChanges).isPositive();
         assertThat(total.deleted).isPositive();
-        assertThat(total.left).isPositive();
+        assertThat(total.autoDeleted).isPositive();
         assertThat(total.purged).isPositive();
-        assertThat(total.visits).isPositive();
+        assertThat(total.transientPublishes).isPositive();
         return total;
     }
 }

@@ -10,14 +10,14 @@ import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Truncate;
-import io.mainstay.messaging.queue.command.Sequences;
-import io.mainstay.messaging.queue.simulation.SimTopology.Leaving;
-import io.mainstay.messaging.queue.state.DelayedState;
-import io.mainstay.messaging.queue.state.Lane;
+import io.mainstay.messaging.queue.command.MessageSequence;
+import io.mainstay.messaging.queue.simulation.SimTopology.DeletionCause;
+import io.mainstay.messaging.queue.state.DelayedExchangeState;
+import io.mainstay.messaging.queue.state.PriorityLevel;
 import io.mainstay.messaging.queue.state.PublishReply;
 import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.queue.state.QueueState;
-import io.mainstay.messaging.queue.state.SmallShapes;
+import io.mainstay.messaging.queue.state.SmallQueueMachines;
 import io.mainstay.platform.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -43,30 +43,30 @@ final class QueueWorkload implements SimWorkload {
     private static final int DATA_GROUPS = 3;
 
     /// Ids of nodes without members begin here, and there are so many.
-    static final int FIRST_FAR = 10;
+    static final int FIRST_REMOTE_NODE = 10;
 
-    static final int FARS = 2;
+    static final int REMOTE_NODES = 2;
 
     /// Within so long everything is consumed after the last fault.
-    private static final long MOST_NANOS_TO_DRAIN = 20_000_000_000L;
+    private static final long DRAIN_TIMEOUT_NANOS = 20_000_000_000L;
 
     /// Entries between two comparisons of the members' states.
-    private static final int COMPARED_EVERY = 16;
+    private static final int COMPARE_INTERVAL = 16;
 
     private final LedgerWorkload ledger = new LedgerWorkload();
     private final SimTopology topology = new SimTopology(DATA_GROUPS);
-    private final MessageBook book;
-    private final ConsumerBook consumers;
-    private final QueuePlant plant;
+    private final MessageChecker messageChecker;
+    private final ConsumerChecker consumers;
+    private final QueueBugInjector injector;
 
     /// By node: its present or last life.
     private final TreeMap<Integer, SimBroker> brokers = new TreeMap<>();
 
     private final Map<SimHost, List<QueueMachine>> starting = new IdentityHashMap<>();
-    private final List<QueueClients> clients = new ArrayList<>();
-    private final List<PassingClients> passing = new ArrayList<>();
-    private final List<FarClients> farClients = new ArrayList<>();
-    private final FarBook farBook = new FarBook(topology);
+    private final List<SimQueueClients> clients = new ArrayList<>();
+    private final List<TransientQueueClients> transientClients = new ArrayList<>();
+    private final List<SimRemoteClients> remoteClients = new ArrayList<>();
+    private final RemoteClientChecker remoteChecker = new RemoteClientChecker(topology);
     private @Nullable SimLinks links;
     private @Nullable SimHost first;
     private boolean healed;
@@ -79,11 +79,11 @@ final class QueueWorkload implements SimWorkload {
     private boolean quiet;
 
     /// @param alone one voter
-    QueueWorkload(boolean alone, QueuePlant plant) {
-        this.plant = plant;
-        this.nodes = alone ? 1 : 3;
-        this.book = new MessageBook(topology, alone);
-        this.consumers = new ConsumerBook(topology, book);
+    QueueWorkload(boolean singleVoter, QueueBugInjector injector) {
+        this.injector = injector;
+        this.nodes = singleVoter ? 1 : 3;
+        this.messageChecker = new MessageChecker(topology, singleVoter);
+        this.consumers = new ConsumerChecker(topology, messageChecker);
     }
 
     /// No connection between nodes ends by itself, and what comes and goes is left alone by nodes without members.
@@ -96,23 +96,23 @@ final class QueueWorkload implements SimWorkload {
         return quiet;
     }
 
-    MessageBook book() {
-        return book;
+    MessageChecker messageChecker() {
+        return messageChecker;
     }
 
-    QueueContents contents() {
-        return book.contents();
+    QueueContentChecker contents() {
+        return messageChecker.contents();
     }
 
-    FarBook farBook() {
-        return farBook;
+    RemoteClientChecker remoteChecker() {
+        return remoteChecker;
     }
 
     SimLinks links() {
         return Objects.requireNonNull(links);
     }
 
-    ConsumerBook consumers() {
+    ConsumerChecker consumers() {
         return consumers;
     }
 
@@ -129,25 +129,25 @@ final class QueueWorkload implements SimWorkload {
     }
 
     /// Runs `body` after so long, whatever becomes of any node.
-    void in(long nanos, Runnable body) {
-        Objects.requireNonNull(first).scheduleExternal(nanos, body);
+    void runAfter(long nanos, Runnable task) {
+        Objects.requireNonNull(first).scheduleExternal(nanos, task);
     }
 
     // --- the topology ----------------------------------------------------------------------------
 
-    QueueView declare(int group, SimTopology.Leaving why) {
-        QueueView declared = topology.declarePassing(group, why);
-        book.counts.declared++;
-        consumers.used(declared.id(), now());
-        brokers.values().forEach(SimBroker::topologyChanged);
+    QueueView declare(int group, SimTopology.DeletionCause cause) {
+        QueueView declared = topology.declareTransient(group, cause);
+        messageChecker.counts.declared++;
+        consumers.onUsed(declared.id(), now());
+        brokers.values().forEach(SimBroker::onTopologyChanged);
         return declared;
     }
 
     void delete(QueueView queue) {
-        if (!topology.isGone(queue.id())) {
+        if (!topology.isDeleted(queue.id())) {
             topology.delete(queue);
-            book.counts.deleted++;
-            brokers.values().forEach(SimBroker::topologyChanged);
+            messageChecker.counts.deleted++;
+            brokers.values().forEach(SimBroker::onTopologyChanged);
         }
     }
 
@@ -181,8 +181,8 @@ final class QueueWorkload implements SimWorkload {
         long tail = 0;
         for (SimBroker broker : brokers.values()) {
             QueueState state = broker.machine(stream.group()).queue(stream.id());
-            Lane lane = state == null || !broker.host.isAlive() ? null : state.lane(0);
-            tail = Math.max(tail, lane == null ? 0 : lane.tail());
+            PriorityLevel level = state == null || !broker.host.isAlive() ? null : state.level(0);
+            tail = Math.max(tail, level == null ? 0 : level.tail());
         }
         return tail;
     }
@@ -193,9 +193,9 @@ final class QueueWorkload implements SimWorkload {
     public List<StateMachine<?, ?>> machines(SimHost host, int group) {
         List<StateMachine<?, ?>> machines = new ArrayList<>(ledger.machines(host, group));
         if (group > 0) {
-            QueueMachine queues = SmallShapes.machine(plant.store(files(host, group)));
+            QueueMachine queues = SmallQueueMachines.machine(injector.store(files(host, group)));
             starting.computeIfAbsent(host, h -> new ArrayList<>()).add(queues);
-            machines.add(plant.machine(new Noted(host, queues, group)));
+            machines.add(injector.machine(new RecordingMachine(host, queues, group)));
         }
         return machines;
     }
@@ -221,15 +221,15 @@ final class QueueWorkload implements SimWorkload {
     }
 
     /// Tells the book what is applied, and counts.
-    private final class Noted extends WrappedMachine {
+    private final class RecordingMachine extends DelegatingQueueMachine {
         private final SimHost host;
         private final QueueMachine queues;
         private final int group;
 
         /// By queue and lane: up to where the book knows what is there.
-        private final Map<Long, Long> noted = new TreeMap<>();
+        private final Map<Long, Long> recordedUpTo = new TreeMap<>();
 
-        Noted(SimHost host, QueueMachine queues, int group) {
+        RecordingMachine(SimHost host, QueueMachine queues, int group) {
             super(queues);
             this.host = host;
             this.queues = queues;
@@ -240,7 +240,7 @@ final class QueueWorkload implements SimWorkload {
         public QueueCommand decode(int version, ByteBuffer command, long address) {
             ByteBuffer bytes = command.duplicate();
             QueueCommand decoded = super.decode(version, command, address);
-            contents().decoded(group, decoded, bytes);
+            contents().onDecoded(group, decoded, bytes);
             return decoded;
         }
 
@@ -248,36 +248,36 @@ final class QueueWorkload implements SimWorkload {
         public Applied<PublishReply> apply(long offset, long timeMs, QueueCommand command) {
             if (command instanceof Truncate(long stream, long upTo)) {
                 QueueState queue = queues.queue(stream);
-                Lane lane = queue == null ? null : queue.lane(0);
-                if (lane != null) {
+                PriorityLevel level = queue == null ? null : queue.level(0);
+                if (level != null) {
                     long nowMs = host.platform().clock().wallMs();
-                    contents().truncated(stream, lane, upTo, nowMs);
+                    contents().onTruncate(stream, level, upTo, nowMs);
                 }
             }
             Applied<PublishReply> applied = super.apply(offset, timeMs, command);
-            note(false);
+            recordNewMessages(false);
             return applied;
         }
 
         @Override
         public void restore(int version, ByteBuffer section) {
             super.restore(version, section);
-            noted.clear();
-            note(true);
+            recordedUpTo.clear();
+            recordNewMessages(true);
         }
 
         /// @param known whether somebody has noted what is there
-        private void note(boolean known) {
+        private void recordNewMessages(boolean alreadyRecorded) {
             for (QueueState queue : queues.queues()) {
-                for (int number : queue.laneNumbers()) {
-                    Lane lane = Objects.requireNonNull(queue.lane(number));
-                    long place = queue.id() << 8 | number;
-                    long from = known ? lane.tail() : noted.getOrDefault(place, 0L);
-                    for (long n = from; n < lane.tail(); n++) {
+                for (int number : queue.priorities()) {
+                    PriorityLevel level = Objects.requireNonNull(queue.level(number));
+                    long key = queue.id() << 8 | number;
+                    long from = alreadyRecorded ? level.tail() : recordedUpTo.getOrDefault(key, 0L);
+                    for (long n = from; n < level.tail(); n++) {
                         contents()
-                                .stored(group, queue.id(), Sequences.of(number, n), lane.entry(n));
+                                .onStored(group, queue.id(), MessageSequence.of(number, n), level.entry(n));
                     }
-                    noted.put(place, lane.tail());
+                    recordedUpTo.put(key, level.tail());
                 }
             }
         }
@@ -285,13 +285,13 @@ final class QueueWorkload implements SimWorkload {
         @Override
         public long digest() {
             for (QueueState queue : queues.queues()) {
-                Lane stream = topology.isStream(queue.id()) ? queue.lane(0) : null;
+                PriorityLevel stream = topology.isStream(queue.id()) ? queue.level(0) : null;
                 require(
                         stream == null || queue.messages() == stream.tail() - stream.floor(),
                         "group %d: stream %d has holes",
                         group,
                         queue.id());
-                long counted = SmallShapes.countedMessages(queue);
+                long counted = SmallQueueMachines.countedMessages(queue);
                 require(
                         queue.messages() == counted,
                         "group %d: queue %d has %d messages and counts %d",
@@ -316,7 +316,7 @@ final class QueueWorkload implements SimWorkload {
 
     @Override
     public boolean isComparedAt(long offset) {
-        return offset % COMPARED_EVERY == 0 && plant.keepsStatesAlike();
+        return offset % COMPARE_INTERVAL == 0 && injector.keepsReplicasIdentical();
     }
 
     /// Names of index files differ.
@@ -330,42 +330,42 @@ final class QueueWorkload implements SimWorkload {
         if (first == null) {
             first = host;
             links = new SimLinks(this, new SplittableRandom(host.random().nextLong()));
-            beginClients(host.random());
+            startClients(host.random());
         }
         SimBroker broker =
-                new SimBroker(host, this, Objects.requireNonNull(starting.remove(host)), plant);
+                new SimBroker(host, this, Objects.requireNonNull(starting.remove(host)), injector);
         brokers.put(host.node(), broker);
         broker.start();
     }
 
-    private void beginClients(RandomGenerator random) {
+    private void startClients(RandomGenerator random) {
         for (int group = 1; group <= DATA_GROUPS; group++) {
-            QueueClients its =
-                    new QueueClients(this, new SplittableRandom(random.nextLong()), group);
+            SimQueueClients its =
+                    new SimQueueClients(this, new SplittableRandom(random.nextLong()), group);
             clients.add(its);
-            its.begin();
-            PassingClients others =
-                    new PassingClients(this, new SplittableRandom(random.nextLong()), group);
-            passing.add(others);
-            others.begin();
+            its.start();
+            TransientQueueClients others =
+                    new TransientQueueClients(this, new SplittableRandom(random.nextLong()), group);
+            transientClients.add(others);
+            others.start();
         }
-        for (int id = FIRST_FAR; id < FIRST_FAR + FARS; id++) {
+        for (int id = FIRST_REMOTE_NODE; id < FIRST_REMOTE_NODE + REMOTE_NODES; id++) {
             RandomGenerator its = new SplittableRandom(random.nextLong());
-            FarNode node = new FarNode(id, this, links(), nodes, its);
+            SimRemoteNode node = new SimRemoteNode(id, this, links(), nodes, its);
             for (int group = 1; group <= DATA_GROUPS; group++) {
-                farClients.add(new FarClients(this, node, group, its));
+                remoteClients.add(new SimRemoteClients(this, node, group, its));
             }
         }
-        farClients.forEach(FarClients::begin);
+        remoteClients.forEach(SimRemoteClients::start);
     }
 
     @Override
     public void onHealed() {
         healed = true;
         healedNanos = now();
-        clients.forEach(QueueClients::drain);
-        passing.forEach(PassingClients::drain);
-        farClients.forEach(FarClients::drain);
+        clients.forEach(SimQueueClients::drain);
+        transientClients.forEach(TransientQueueClients::drain);
+        remoteClients.forEach(SimRemoteClients::drain);
     }
 
     /// Everything that was stored is consumed, and all members know it.
@@ -377,29 +377,29 @@ final class QueueWorkload implements SimWorkload {
                 if (!broker.host.isAlive()
                         || broker.host.publishedOffset(group) != shown
                         || !isEmpty(broker.machine(group))) {
-                    inTime("not everything is consumed", this::describePendingWork);
+                    requireBeforeDeadline("not everything is consumed", this::describePendingWork);
                     return false;
                 }
             }
         }
-        if (!clients.stream().allMatch(QueueClients::haveReadStreams)) {
-            inTime("not all streams are read", this::describePendingWork);
+        if (!clients.stream().allMatch(SimQueueClients::areStreamsFullyRead)) {
+            requireBeforeDeadline("not all streams are read", this::describePendingWork);
             return false;
         }
-        for (FarClients far : farClients) {
-            if (far.waits()) {
-                inTime("not everything is answered", far::toString);
+        for (SimRemoteClients remote : remoteClients) {
+            if (remote.hasUnconfirmed()) {
+                requireBeforeDeadline("not everything is answered", remote::toString);
                 return false;
             }
         }
-        Collection<SentMessage> missing = book.missing();
+        Collection<SentMessage> missing = messageChecker.missing();
         require(missing.isEmpty(), "confirmed and in no queue any more: %s", missing);
         return true;
     }
 
     /// @param left asked only if it is too late
-    private void inTime(String what, Supplier<String> left) {
-        if (now() - healedNanos >= MOST_NANOS_TO_DRAIN) {
+    private void requireBeforeDeadline(String what, Supplier<String> left) {
+        if (now() - healedNanos >= DRAIN_TIMEOUT_NANOS) {
             require(false, "%s in time:%n%s", what, left.get());
         }
     }
@@ -415,8 +415,8 @@ final class QueueWorkload implements SimWorkload {
                 continue;
             }
             if (queue.messages() > 0
-                    || topology.isGone(queue.id())
-                    || topology.leavingOf(queue.id()) == Leaving.EXPIRED) {
+                    || topology.isDeleted(queue.id())
+                    || topology.deletionCauseOf(queue.id()) == DeletionCause.EXPIRED) {
                 return false;
             }
             require(
@@ -425,7 +425,7 @@ final class QueueWorkload implements SimWorkload {
                     queue.id(),
                     queue.bytes());
         }
-        for (DelayedState delayed : machine.delays()) {
+        for (DelayedExchangeState delayed : machine.delayedExchanges()) {
             if (delayed.messages() > 0) {
                 return false;
             }
@@ -448,25 +448,25 @@ final class QueueWorkload implements SimWorkload {
                                         .formatted(
                                                 topology.kindOf(queue.id()),
                                                 queue.messages(),
-                                                broker.shown(queue.id())));
+                                                broker.describe(queue.id())));
                     }
-                    if (topology.leavingOf(queue.id()) != null) {
+                    if (topology.deletionCauseOf(queue.id()) != null) {
                         left.append(
                                 " queue %d that is %s%s"
                                         .formatted(
                                                 queue.id(),
-                                                topology.leavingOf(queue.id()),
-                                                topology.isGone(queue.id())
+                                                topology.deletionCauseOf(queue.id()),
+                                                topology.isDeleted(queue.id())
                                                         ? " is deleted and still there"
                                                         : ""));
                     }
                 }
-                for (DelayedState delayed : broker.machine(group).delays()) {
+                for (DelayedExchangeState delayed : broker.machine(group).delayedExchanges()) {
                     left.append(" delayed %d".formatted(delayed.messages()));
                 }
                 left.append(System.lineSeparator());
             }
         }
-        return left + "never delivered: " + book.missing().stream().map(SentMessage::id).toList();
+        return left + "never delivered: " + messageChecker.missing().stream().map(SentMessage::id).toList();
     }
 }

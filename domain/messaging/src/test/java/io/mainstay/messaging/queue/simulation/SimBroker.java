@@ -15,24 +15,24 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.command.QueueCommand;
-import io.mainstay.messaging.queue.flow.FlowingQueues;
-import io.mainstay.messaging.queue.ingress.CommandLog;
-import io.mainstay.messaging.queue.ingress.Ingress;
-import io.mainstay.messaging.queue.ingress.ProposalBuffers;
-import io.mainstay.messaging.queue.ingress.Uploads;
-import io.mainstay.messaging.queue.leader.Dispatcher;
-import io.mainstay.messaging.queue.leader.DispatcherPort;
+import io.mainstay.messaging.queue.flow.ThrottledQueues;
+import io.mainstay.messaging.queue.ingress.QueueCommandLog;
+import io.mainstay.messaging.queue.ingress.QueueIngress;
+import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
+import io.mainstay.messaging.queue.ingress.UploadIdGenerator;
+import io.mainstay.messaging.queue.leader.QueueDispatcher;
+import io.mainstay.messaging.queue.leader.DispatcherContext;
 import io.mainstay.messaging.queue.leader.LeaderSession;
-import io.mainstay.messaging.queue.leader.LocalSession;
-import io.mainstay.messaging.queue.remote.Claims;
-import io.mainstay.messaging.queue.remote.FarSessions;
-import io.mainstay.messaging.queue.remote.KnownCluster;
-import io.mainstay.messaging.queue.remote.ServedSessions;
+import io.mainstay.messaging.queue.leader.LocalQueueSession;
+import io.mainstay.messaging.queue.remote.UnackedRecovery;
+import io.mainstay.messaging.queue.remote.RemoteSessionManager;
+import io.mainstay.messaging.queue.remote.QueueClusterView;
+import io.mainstay.messaging.queue.remote.ServedSessionManager;
 import io.mainstay.messaging.queue.remote.SessionLink;
-import io.mainstay.messaging.queue.session.GroupDoors;
-import io.mainstay.messaging.queue.session.Session;
+import io.mainstay.messaging.queue.session.QueueGroupAccess;
+import io.mainstay.messaging.queue.session.RoutingQueueSession;
 import io.mainstay.messaging.queue.state.QueueMachine;
-import io.mainstay.messaging.service.KnownQueues;
+import io.mainstay.messaging.service.QueueDiffTracker;
 
 import org.jspecify.annotations.Nullable;
 
@@ -49,107 +49,107 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /// One life of a node's messaging: dispatchers, ingresses and sessions of production; readers and event loops are events of the simulation.
-final class SimBroker implements DispatcherPort, GroupDoors {
+final class SimBroker implements DispatcherContext, QueueGroupAccess {
 
-    static final int LONGEST_TURN_NANOS = 400_000;
+    static final int MAX_TASK_DELAY_NANOS = 400_000;
 
-    private static final int LONGEST_READ_NANOS = 3_000_000;
+    private static final int MAX_READ_NANOS = 3_000_000;
     private static final long TICK_NANOS = 10_000_000;
 
     /// A change of the topology is known everywhere within so long.
-    private static final int LONGEST_CHANGE_NANOS = 3_000_000;
+    private static final int MAX_TOPOLOGY_DELAY_NANOS = 3_000_000;
 
     final SimHost host;
     private final QueueWorkload workload;
     private final SimTopology topology;
     private final List<QueueMachine> machines;
-    private final MessageBook book;
-    private final QueuePlant plant;
-    private final List<Ingress> ingresses = new ArrayList<>();
-    private final List<Dispatcher> dispatchers = new ArrayList<>();
-    private final FlowingQueues flowing = new FlowingQueues();
-    private final KnownQueues known = new KnownQueues();
-    private final Map<Long, Long> goneNanos = new HashMap<>();
-    private final Set<Long> notDeleted = new HashSet<>();
-    private final Uploads uploads;
-    private final ServedSessions served;
-    private final Claims claims;
+    private final MessageChecker messageChecker;
+    private final QueueBugInjector injector;
+    private final List<QueueIngress> ingresses = new ArrayList<>();
+    private final List<QueueDispatcher> dispatchers = new ArrayList<>();
+    private final ThrottledQueues throttledQueues = new ThrottledQueues();
+    private final QueueDiffTracker known = new QueueDiffTracker();
+    private final Map<Long, Long> deletedAtNanos = new HashMap<>();
+    private final Set<Long> failedDeletions = new HashSet<>();
+    private final UploadIdGenerator uploadIds;
+    private final ServedSessionManager served;
+    private final UnackedRecovery unackedRecovery;
 
     /// For clients of this node that read streams from its copy.
-    private final FarSessions copies;
+    private final RemoteSessionManager replicaSessions;
 
     private final Map<Long, QueueStats> latest = new HashMap<>();
-    private TopologyView seen;
+    private TopologyView visibleTopology;
 
     /// @param machines of the data groups
-    SimBroker(SimHost host, QueueWorkload workload, List<QueueMachine> machines, QueuePlant plant) {
-        this.plant = plant;
+    SimBroker(SimHost host, QueueWorkload workload, List<QueueMachine> machines, QueueBugInjector injector) {
+        this.injector = injector;
         this.host = host;
         this.workload = workload;
         this.topology = workload.topology();
         this.machines = machines;
-        this.book = workload.book();
-        this.uploads = new Uploads(host.random().nextLong());
-        this.seen = topology.view();
-        known.update(seen);
+        this.messageChecker = workload.messageChecker();
+        this.uploadIds = new UploadIdGenerator(host.random().nextLong());
+        this.visibleTopology = topology.view();
+        known.update(visibleTopology);
         SimLinks links = workload.links();
         SessionLink link = links.of(host.node());
-        Set<Integer> far = new TreeSet<>();
-        for (int i = 0; i < QueueWorkload.FARS; i++) {
-            far.add(QueueWorkload.FIRST_FAR + i);
+        Set<Integer> remoteNodes = new TreeSet<>();
+        for (int i = 0; i < QueueWorkload.REMOTE_NODES; i++) {
+            remoteNodes.add(QueueWorkload.FIRST_REMOTE_NODE + i);
         }
-        claims =
-                new Claims(
+        unackedRecovery =
+                new UnackedRecovery(
                         link,
-                        () -> far,
-                        node -> links.answers(host.node(), node),
+                        () -> remoteNodes,
+                        node -> links.isReachable(host.node(), node),
                         this::monotonicMs);
-        copies =
-                new FarSessions(
-                        link, new OwnCopies(), host.random().nextLong(), this::monotonicMs, 0);
+        replicaSessions =
+                new RemoteSessionManager(
+                        link, new LocalReplicaView(), host.random().nextLong(), this::monotonicMs, 0);
         served =
-                new ServedSessions(
+                new ServedSessionManager(
                         link,
-                        new Doors(),
-                        host.eventLoop(LONGEST_TURN_NANOS),
+                        new LocalBackend(),
+                        host.eventLoop(MAX_TASK_DELAY_NANOS),
                         this::monotonicMs,
-                        copies,
-                        claims);
-        links.started(host.node(), new Life());
+                        replicaSessions,
+                        unackedRecovery);
+        links.onNodeStarted(host.node(), new LinkEndpoint());
     }
 
     /// As nodes without members reach this one.
-    private final class Life implements SimLinks.End {
+    private final class LinkEndpoint implements SimLinks.Endpoint {
         @Override
-        public boolean lives() {
+        public boolean isAlive() {
             return host.isAlive();
         }
 
         @Override
-        public void in(long nanos, Runnable body) {
+        public void runAfter(long nanos, Runnable body) {
             host.schedule(nanos, body);
         }
 
         @Override
-        public void asked(int node, ByteBuffer frame) {
-            served.received(node, frame);
+        public void onRequest(int node, ByteBuffer frame) {
+            served.onFrame(node, frame);
         }
 
         @Override
-        public void told(int node, ByteBuffer frame) {
+        public void onResponse(int node, ByteBuffer frame) {
             throw new IllegalStateException("this node asks nothing");
         }
 
         @Override
-        public void ended(int node) {
-            served.ended(node);
+        public void onDisconnected(int node) {
+            served.onDisconnected(node);
         }
     }
 
     /// Clients of this node need to know nobody else, since they go to the leader themselves.
-    private final class OwnCopies implements KnownCluster {
+    private final class LocalReplicaView implements QueueClusterView {
         @Override
-        public Dispatcher copy(int group) {
+        public QueueDispatcher localReplica(int group) {
             return dispatcher(group);
         }
 
@@ -159,7 +159,7 @@ final class SimBroker implements DispatcherPort, GroupDoors {
         }
 
         @Override
-        public boolean answers(int node) {
+        public boolean isReachable(int node) {
             return false;
         }
 
@@ -174,75 +174,75 @@ final class SimBroker implements DispatcherPort, GroupDoors {
         }
     }
 
-    private final class Doors implements ServedSessions.Doors {
+    private final class LocalBackend implements ServedSessionManager.Backend {
         @Override
-        public boolean leads(int group) {
-            return group <= dispatchers.size() && dispatcher(group).leading();
+        public boolean isLeader(int group) {
+            return group <= dispatchers.size() && dispatcher(group).isLeader();
         }
 
         @Override
-        public LocalSession leader(int group, Executor executor) {
-            return LocalSession.lasting(ingress(group), dispatcher(group), executor);
+        public LocalQueueSession openLocalSession(int group, Executor executor) {
+            return LocalQueueSession.resumable(ingress(group), dispatcher(group), executor);
         }
 
         @Override
-        public CommandLog log(int group) {
+        public QueueCommandLog log(int group) {
             return ingress(group).log();
         }
 
         @Override
-        public boolean knows(int group, long newestQueue, long revision) {
-            return newestQueue <= dispatcher(group).newestQueue() || revision <= seen.revision();
+        public boolean knowsQueues(int group, long newestQueue, long revision) {
+            return newestQueue <= dispatcher(group).newestQueue() || revision <= visibleTopology.revision();
         }
 
         @Override
         public @Nullable QueueView queue(long id) {
-            return seen.queue(id);
+            return visibleTopology.queue(id);
         }
     }
 
     @Override
-    public boolean awaitClaims(int group, Runnable then) {
-        return plant.awaitsClaims()
-                && claims.await(group, Math.max(0, host.leadingTerm(group)), then);
+    public boolean awaitUnackedRecovery(int group, Runnable then) {
+        return injector.recoversUnacked()
+                && unackedRecovery.start(group, Math.max(0, host.leadingTerm(group)), then);
     }
 
     void start() {
-        ProposalBuffers buffers = new ProposalBuffers();
+        ProposalBufferPool buffers = new ProposalBufferPool();
         for (int group = 1; group <= topology.groups; group++) {
-            RaftGroup door = host.group(group);
-            ingresses.add(new Ingress(CommandLog.of(door), buffers, uploads));
-            dispatchers.add(new Dispatcher(door, machines.get(group - 1), this));
+            RaftGroup raftGroup = host.group(group);
+            ingresses.add(new QueueIngress(QueueCommandLog.of(raftGroup), buffers, uploadIds));
+            dispatchers.add(new QueueDispatcher(raftGroup, machines.get(group - 1), this));
         }
         for (int group = 1; group <= topology.groups; group++) {
-            Dispatcher dispatcher = dispatcher(group);
-            machine(group).listener(dispatcher);
+            QueueDispatcher dispatcher = dispatcher(group);
+            machine(group).setListener(dispatcher);
             int id = group;
             host.group(group)
                     .addListener(
                             new RaftGroup.LeadershipListener() {
                                 @Override
                                 public void onLeadershipGained(int term) {
-                                    book.ledAnew(id);
-                                    plant.gained(machine(id));
+                                    messageChecker.onLeaderChange(id);
+                                    injector.onLeadershipGained(machine(id));
                                     // Who leads must not take a queue for gone that it has not
                                     // heard of.
-                                    see();
-                                    topology.passing().stream()
+                                    refreshTopology();
+                                    topology.transientQueue().stream()
                                             .filter(queue -> queue.group() == id)
                                             .forEach(
                                                     queue ->
                                                             workload.consumers()
-                                                                    .used(
+                                                                    .onUsed(
                                                                             queue.id(),
                                                                             host.nanos()));
-                                    dispatcher.gained();
+                                    dispatcher.onLeadershipGained();
                                 }
 
                                 @Override
                                 public void onLeadershipLost(int term) {
-                                    dispatcher.lost();
-                                    served.lost(id);
+                                    dispatcher.onLeadershipLost();
+                                    served.onLeadershipLost(id);
                                 }
                             });
         }
@@ -250,8 +250,8 @@ final class SimBroker implements DispatcherPort, GroupDoors {
     }
 
     private void tick() {
-        dispatchers.forEach(Dispatcher::tick);
-        claims.tick();
+        dispatchers.forEach(QueueDispatcher::tick);
+        unackedRecovery.tick();
         served.tick();
     }
 
@@ -260,32 +260,32 @@ final class SimBroker implements DispatcherPort, GroupDoors {
     }
 
     QueueSession open() {
-        return new Session(this, host.eventLoop(LONGEST_TURN_NANOS));
+        return new RoutingQueueSession(this, host.eventLoop(MAX_TASK_DELAY_NANOS));
     }
 
     QueueSession openToRead() {
-        return new Session(this, plant.reader(host.eventLoop(LONGEST_TURN_NANOS)));
+        return new RoutingQueueSession(this, injector.reader(host.eventLoop(MAX_TASK_DELAY_NANOS)));
     }
 
     /// Reads from this node's copy, whoever leads. Where that is none to read from, the session is given nothing more.
-    QueueSession openToReadCopy() {
-        return new Session(new CopyDoors(), plant.reader(host.eventLoop(LONGEST_TURN_NANOS)));
+    QueueSession openToReadReplica() {
+        return new RoutingQueueSession(new ReplicaGroupAccess(), injector.reader(host.eventLoop(MAX_TASK_DELAY_NANOS)));
     }
 
-    private final class CopyDoors implements GroupDoors {
+    private final class ReplicaGroupAccess implements QueueGroupAccess {
         @Override
-        public Ingress ingress(int group) {
+        public QueueIngress ingress(int group) {
             return SimBroker.this.ingress(group);
         }
 
         @Override
-        public LeaderSession leader(int group, Executor executor) {
-            return copies.session(group, executor);
+        public LeaderSession openLeaderSession(int group, Executor executor) {
+            return replicaSessions.session(group, executor);
         }
 
         @Override
-        public FlowingQueues flowing() {
-            return flowing;
+        public ThrottledQueues throttledQueues() {
+            return throttledQueues;
         }
 
         @Override
@@ -300,65 +300,65 @@ final class SimBroker implements DispatcherPort, GroupDoors {
     }
 
     /// What a client commits, as the queues hear of it.
-    Transaction transaction(Transaction sound) {
-        return plant.transaction(sound);
+    Transaction transaction(Transaction original) {
+        return injector.transaction(original);
     }
 
     // --- the topology ----------------------------------------------------------------------------
 
     /// It has changed: this node sees that in a moment.
-    void topologyChanged() {
-        host.schedule(host.random().nextInt(LONGEST_CHANGE_NANOS), this::see);
+    void onTopologyChanged() {
+        host.schedule(host.random().nextInt(MAX_TOPOLOGY_DELAY_NANOS), this::refreshTopology);
     }
 
-    private void see() {
-        if (seen == topology.view()) {
+    private void refreshTopology() {
+        if (visibleTopology == topology.view()) {
             return;
         }
-        seen = topology.view();
-        known.update(seen)
+        visibleTopology = topology.view();
+        known.update(visibleTopology)
                 .forEach(
                         (group, difference) -> {
-                            difference.gone().forEach(id -> goneNanos.put(id, host.nanos()));
+                            difference.deletedIds().forEach(id -> deletedAtNanos.put(id, host.nanos()));
                             dispatcher(group)
-                                    .topologyChanged(
+                                    .onTopologyChanged(
                                             difference.changed().stream()
-                                                    .map(plant::known)
+                                                    .map(injector::dispatcherView)
                                                     .toList(),
-                                            difference.gone());
+                                            difference.deletedIds());
                             host.schedule(
-                                    ConsumerBook.ON_THE_WAY_NANOS,
+                                    ConsumerChecker.MAX_ROUND_TRIP_NANOS,
                                     () ->
                                             workload.consumers()
-                                                    .gone(host, difference.gone(), group));
+                                                    .onQueuesDeleted(host, difference.deletedIds(), group));
                         });
     }
 
     /// When this node saw that the queue is deleted; far ahead if it did not.
-    long goneNanos(long queue) {
-        return goneNanos.getOrDefault(queue, Long.MAX_VALUE / 2);
+    long deletedAtNanos(long queue) {
+        return deletedAtNanos.getOrDefault(queue, Long.MAX_VALUE / 2);
     }
 
     /// Whether it was to delete the queue and could not, which happens once.
-    boolean couldNotDelete(long queue) {
-        return notDeleted.contains(queue);
+    boolean hasFailedDeletion(long queue) {
+        return failedDeletions.contains(queue);
     }
 
     private void delete(QueueView queue, Consumer<TopologyOutcome> done) {
-        if (host.random().nextInt(4) == 0 && notDeleted.add(queue.id())) {
+        if (host.random().nextInt(4) == 0 && failedDeletions.add(queue.id())) {
             host.schedule(
-                    host.random().nextInt(LONGEST_CHANGE_NANOS),
+                    host.random().nextInt(MAX_TOPOLOGY_DELAY_NANOS),
                     () -> done.accept(new TopologyOutcome.Unknown("meta is led by nobody")));
             return;
         }
         host.scheduleExternal(
-                host.random().nextInt(LONGEST_CHANGE_NANOS),
+                host.random().nextInt(MAX_TOPOLOGY_DELAY_NANOS),
                 () -> {
                     workload.delete(queue);
                     host.schedule(
-                            host.random().nextInt(LONGEST_CHANGE_NANOS),
+                            host.random().nextInt(MAX_TOPOLOGY_DELAY_NANOS),
                             () -> {
-                                see();
+                                refreshTopology();
                                 done.accept(TopologyOutcome.Done.CHANGED);
                             });
                 });
@@ -375,8 +375,8 @@ final class SimBroker implements DispatcherPort, GroupDoors {
     }
 
     @Override
-    public FlowingQueues flowing() {
-        return flowing;
+    public ThrottledQueues throttledQueues() {
+        return throttledQueues;
     }
 
     @Override
@@ -386,18 +386,18 @@ final class SimBroker implements DispatcherPort, GroupDoors {
 
     @Override
     public TopologyView topologyView() {
-        return seen;
+        return visibleTopology;
     }
 
     @Override
     public Collection<QueueView> queuesOf(int group) {
-        return known.of(group).stream().map(plant::known).toList();
+        return known.queuesInGroup(group).stream().map(injector::dispatcherView).toList();
     }
 
     @Override
-    public void control(
+    public void proposeControl(
             int group, List<QueueCommand> commands, Durability level, Consumer<ProposalOutcome> done) {
-        ingress(group).control(commands, level, done);
+        ingress(group).proposeControl(commands, level, done);
     }
 
     @Override
@@ -405,28 +405,28 @@ final class SimBroker implements DispatcherPort, GroupDoors {
             OutgoingMessage message,
             List<QueueView> targets,
             PublishListener listener,
-            Dispatcher dispatcher) {
-        QueueSession session = publisher(dispatcher);
+            QueueDispatcher dispatcher) {
+        QueueSession session = openPublishSession(dispatcher);
         session.publish(message, targets, listener, 0);
         session.flush();
     }
 
     @Override
-    public boolean awaitTaken(int group, Runnable then) {
-        return ingress(group).awaitTaken(then);
+    public boolean awaitPendingPublishes(int group, Runnable then) {
+        return ingress(group).awaitPendingPublishes(then);
     }
 
     @Override
-    public QueueSession publisher(Dispatcher dispatcher) {
-        return new Session(this, dispatcher::submit);
+    public QueueSession openPublishSession(QueueDispatcher dispatcher) {
+        return new RoutingQueueSession(this, dispatcher::submit);
     }
 
     @Override
     public void deleteQueue(QueueView view, Runnable done) {
-        String objection = workload.consumers().objection(host, view);
+        String problem = workload.consumers().checkDeletion(host, view);
         // A dispatcher survives an exception of its turn.
-        host.schedule(0, () -> require(objection == null, "%s", objection));
-        book.counts.left++;
+        host.schedule(0, () -> require(problem == null, "%s", problem));
+        messageChecker.counts.autoDeleted++;
         delete(view, outcome -> done.run());
     }
 
@@ -436,40 +436,40 @@ final class SimBroker implements DispatcherPort, GroupDoors {
     }
 
     @Override
-    public void read(Runnable work) {
-        host.schedule(host.random().nextInt(LONGEST_READ_NANOS), work);
+    public void executeRead(Runnable work) {
+        host.schedule(host.random().nextInt(MAX_READ_NANOS), work);
     }
 
     @Override
-    public void stats(QueueView queue, QueueStats stats) {
+    public void reportStats(QueueView queue, QueueStats stats) {
         latest.put(queue.id(), stats);
     }
 
     /// Of a queue that this node leads, or led.
-    String shown(long queue) {
+    String describe(long queue) {
         QueueStats stats = latest.getOrDefault(queue, QueueStats.NONE);
         return "%d ready, %d in hand, %d consumers"
                 .formatted(stats.ready(), stats.unacked(), stats.consumers());
     }
 
     @Override
-    public void forget(long queue) {}
+    public void removeStats(long queue) {}
 
     @Override
-    public LeaderSession leader(int group, Executor executor) {
-        return new LocalSession(ingress(group), dispatcher(group), executor);
+    public LeaderSession openLeaderSession(int group, Executor executor) {
+        return new LocalQueueSession(ingress(group), dispatcher(group), executor);
     }
 
-    public Dispatcher dispatcher(int group) {
+    public QueueDispatcher dispatcher(int group) {
         return dispatchers.get(group - 1);
     }
 
     @Override
-    public Ingress ingress(int group) {
+    public QueueIngress ingress(int group) {
         return ingresses.get(group - 1);
     }
 
-    Uploads uploads() {
-        return uploads;
+    UploadIdGenerator uploadIds() {
+        return uploadIds;
     }
 }

@@ -16,55 +16,55 @@ import java.util.random.RandomGenerator;
 final class SimLinks {
 
     private static final long MS = 1_000_000;
-    private static final int LONGEST_WAY_NANOS = 1_000_000;
-    private static final long LOOK_NANOS = 5 * MS;
+    private static final int MAX_LATENCY_NANOS = 1_000_000;
+    private static final long TICK_NANOS = 5 * MS;
 
     private final QueueWorkload workload;
     private final RandomGenerator random;
 
     /// By id: the latest life of each node with members.
-    private final Map<Integer, End> members = new TreeMap<>();
+    private final Map<Integer, Endpoint> replicaNodes = new TreeMap<>();
 
     private final List<Connection> connections = new ArrayList<>();
 
     /// One life of a node.
-    interface End {
-        boolean lives();
+    interface Endpoint {
+        boolean isAlive();
 
         /// Runs something there, unless it has ended.
-        void in(long nanos, Runnable body);
+        void runAfter(long nanos, Runnable task);
 
-        void asked(int node, ByteBuffer frame);
+        void onRequest(int node, ByteBuffer frame);
 
-        void told(int node, ByteBuffer frame);
+        void onResponse(int node, ByteBuffer frame);
 
-        void ended(int node);
+        void onDisconnected(int node);
     }
 
     SimLinks(QueueWorkload workload, RandomGenerator random) {
         this.workload = workload;
         this.random = random;
-        look();
+        tick();
     }
 
     /// A node with members has started.
-    void started(int node, End life) {
-        members.put(node, life);
+    void onNodeStarted(int node, Endpoint endpoint) {
+        replicaNodes.put(node, endpoint);
         for (Connection connection : connections) {
             if (connection.node == node) {
-                connection.begin(life);
+                connection.connect(endpoint);
             }
         }
     }
 
     /// A node without one is there from now on, and knows how many others there are.
-    void add(int far, End itsEnd, int nodes) {
+    void add(int remoteNode, Endpoint nodeEndpoint, int nodes) {
         for (int node = 1; node <= nodes; node++) {
-            Connection connection = new Connection(far, itsEnd, node);
+            Connection connection = new Connection(remoteNode, nodeEndpoint, node);
             connections.add(connection);
-            End life = members.get(node);
-            if (life != null) {
-                connection.begin(life);
+            Endpoint endpoint = replicaNodes.get(node);
+            if (endpoint != null) {
+                connection.connect(endpoint);
             }
         }
     }
@@ -72,27 +72,27 @@ final class SimLinks {
     SessionLink of(int self) {
         return new SessionLink() {
             @Override
-            public void ask(int node, ByteBuffer frame) {
+            public void sendRequest(int node, ByteBuffer frame) {
                 between(self, node).send(self, frame, true);
             }
 
             @Override
-            public void tell(int node, ByteBuffer frame) {
+            public void sendResponse(int node, ByteBuffer frame) {
                 between(self, node).send(self, frame, false);
             }
         };
     }
 
-    boolean answers(int self, int node) {
-        return between(self, node).present != null;
+    boolean isReachable(int self, int node) {
+        return between(self, node).current != null;
     }
 
     /// When the last connection of that node ended by itself; long ago if none did.
-    long cutNanos(int far) {
+    long lastDisconnectNanos(int remoteNode) {
         long latest = Long.MIN_VALUE / 2;
         for (Connection connection : connections) {
-            if (connection.far == far) {
-                latest = Math.max(latest, connection.cutNanos);
+            if (connection.remoteNode == remoteNode) {
+                latest = Math.max(latest, connection.disconnectNanos);
             }
         }
         return latest;
@@ -100,111 +100,111 @@ final class SimLinks {
 
     private Connection between(int one, int other) {
         for (Connection connection : connections) {
-            if (connection.far == Math.max(one, other) && connection.node == Math.min(one, other)) {
+            if (connection.remoteNode == Math.max(one, other) && connection.node == Math.min(one, other)) {
                 return connection;
             }
         }
         throw new IllegalArgumentException("no way from node %d to %d".formatted(one, other));
     }
 
-    private void look() {
-        connections.forEach(Connection::look);
-        workload.in(LOOK_NANOS, this::look);
+    private void tick() {
+        connections.forEach(Connection::tick);
+        workload.runAfter(TICK_NANOS, this::tick);
     }
 
     private final class Connection {
-        final int far;
-        final End farEnd;
+        final int remoteNode;
+        final Endpoint remoteEndpoint;
         final int node;
 
         /// The life that it leads to; `null` while it is not open.
-        @Nullable End present;
+        @Nullable Endpoint current;
 
-        private @Nullable End next;
+        private @Nullable Endpoint next;
         private long nextNanos;
-        private long cutNanos = Long.MIN_VALUE / 2;
+        private long disconnectNanos = Long.MIN_VALUE / 2;
         private int generation;
 
         /// When the last frame arrives, there and here.
-        private final long[] arrives = new long[2];
+        private final long[] arrivalNanos = new long[2];
 
-        Connection(int far, End farEnd, int node) {
-            this.far = far;
-            this.farEnd = farEnd;
+        Connection(int remoteNode, Endpoint remoteEndpoint, int node) {
+            this.remoteNode = remoteNode;
+            this.remoteEndpoint = remoteEndpoint;
             this.node = node;
         }
 
-        void begin(End life) {
-            end();
-            next = life;
+        void connect(Endpoint endpoint) {
+            disconnect();
+            next = endpoint;
             nextNanos = workload.now() + (10 + random.nextInt(100)) * MS;
         }
 
-        void look() {
-            End life = present;
-            if (life != null && !life.lives()) {
-                end();
-            } else if (life != null
+        void tick() {
+            Endpoint endpoint = current;
+            if (endpoint != null && !endpoint.isAlive()) {
+                disconnect();
+            } else if (endpoint != null
                     && !workload.isHealed()
                     && !workload.isQuiet()
                     && random.nextInt(1_500) == 0) {
-                cutNanos = workload.now();
-                end();
-                next = life;
+                disconnectNanos = workload.now();
+                disconnect();
+                next = endpoint;
                 nextNanos = workload.now() + (10 + random.nextInt(600)) * MS;
-            } else if (life == null
+            } else if (endpoint == null
                     && next != null
-                    && next.lives()
+                    && next.isAlive()
                     && workload.now() >= nextNanos) {
-                present = next;
+                current = next;
                 generation++;
             }
         }
 
-        private void end() {
-            End life = present;
-            if (life != null) {
-                present = null;
+        private void disconnect() {
+            Endpoint endpoint = current;
+            if (endpoint != null) {
+                current = null;
                 generation++;
-                farEnd.in(random.nextInt(LONGEST_WAY_NANOS), () -> farEnd.ended(node));
-                life.in(random.nextInt(LONGEST_WAY_NANOS), () -> life.ended(far));
+                remoteEndpoint.runAfter(random.nextInt(MAX_LATENCY_NANOS), () -> remoteEndpoint.onDisconnected(node));
+                endpoint.runAfter(random.nextInt(MAX_LATENCY_NANOS), () -> endpoint.onDisconnected(remoteNode));
             }
         }
 
-        void send(int from, ByteBuffer frame, boolean asks) {
-            End life = present;
-            boolean there = from == far;
-            if (life == null) {
-                End own = there ? farEnd : members.get(node);
-                int to = there ? node : far;
-                own.in(
-                        random.nextInt(LONGEST_WAY_NANOS),
+        void send(int from, ByteBuffer frame, boolean isRequest) {
+            Endpoint endpoint = current;
+            boolean fromRemote = from == remoteNode;
+            if (endpoint == null) {
+                Endpoint own = fromRemote ? remoteEndpoint : replicaNodes.get(node);
+                int to = fromRemote ? node : remoteNode;
+                own.runAfter(
+                        random.nextInt(MAX_LATENCY_NANOS),
                         () -> {
-                            if (present == null) {
-                                own.ended(to);
+                            if (current == null) {
+                                own.onDisconnected(to);
                             } else {
-                                end();
-                                next = members.get(node);
+                                disconnect();
+                                next = replicaNodes.get(node);
                                 nextNanos = workload.now() + 10 * MS;
                             }
                         });
                 return;
             }
-            int way = there ? 0 : 1;
-            arrives[way] =
-                    Math.max(arrives[way], workload.now() + random.nextInt(LONGEST_WAY_NANOS));
+            int direction = fromRemote ? 0 : 1;
+            arrivalNanos[direction] =
+                    Math.max(arrivalNanos[direction], workload.now() + random.nextInt(MAX_LATENCY_NANOS));
             int sent = generation;
-            End to = there ? life : farEnd;
-            to.in(
-                    arrives[way] - workload.now(),
+            Endpoint to = fromRemote ? endpoint : remoteEndpoint;
+            to.runAfter(
+                    arrivalNanos[direction] - workload.now(),
                     () -> {
                         if (generation != sent) {
                             return;
                         }
-                        if (asks) {
-                            to.asked(from, frame);
+                        if (isRequest) {
+                            to.onRequest(from, frame);
                         } else {
-                            to.told(from, frame);
+                            to.onResponse(from, frame);
                         }
                     });
         }

@@ -1,16 +1,16 @@
 package io.mainstay.messaging.queue.simulation;
 
-import static io.mainstay.messaging.topology.Machines.bind;
-import static io.mainstay.messaging.topology.Machines.declare;
-import static io.mainstay.messaging.topology.Machines.exchange;
-import static io.mainstay.messaging.topology.Machines.table;
+import static io.mainstay.messaging.topology.TopologyFixture.bind;
+import static io.mainstay.messaging.topology.TopologyFixture.declare;
+import static io.mainstay.messaging.topology.TopologyFixture.exchange;
+import static io.mainstay.messaging.topology.TopologyFixture.table;
 
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.message.FieldTable;
-import io.mainstay.messaging.topology.Machines;
+import io.mainstay.messaging.topology.TopologyFixture;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,12 +55,12 @@ final class SimTopology {
         /// A stream that keeps what is young.
         AGED;
 
-        static final Set<Kind> FARS = EnumSet.of(FAR, FAR_SINGLE);
+        static final Set<Kind> REMOTE_KINDS = EnumSet.of(FAR, FAR_SINGLE);
         static final Set<Kind> STREAMS = EnumSet.of(STREAM, AGED);
     }
 
     /// Why a queue that comes and goes goes.
-    enum Leaving {
+    enum DeletionCause {
         /// A client deletes it.
         DELETED,
         /// Nobody consumes any more.
@@ -75,54 +75,54 @@ final class SimTopology {
     static final long STREAM_AGE_MS = 2_000;
 
     /// A node's clock is so far off another's, and jumps so far, at most.
-    static final long CLOCKS_MS = 1_000;
+    static final long MAX_CLOCK_SKEW_MS = 1_000;
 
     final int groups;
-    private final Machines machines;
+    private final TopologyFixture machines;
     private final Map<Integer, Map<Kind, QueueView>> byGroup = new TreeMap<>();
     private final Map<Long, Kind> kinds = new TreeMap<>();
-    private final Map<Long, Leaving> leaving = new TreeMap<>();
-    private final Set<Long> gone = new HashSet<>();
+    private final Map<Long, DeletionCause> deletionCauses = new TreeMap<>();
+    private final Set<Long> deleted = new HashSet<>();
     private final Map<Integer, String> delayed = new TreeMap<>();
     private TopologyView view;
 
     SimTopology(int groups) {
         this.groups = groups;
-        this.machines = new Machines(groups);
+        this.machines = new TopologyFixture(groups);
         for (int group = 1; group <= groups; group++) {
             Map<Kind, String> names = new TreeMap<>();
             for (Kind kind : Kind.values()) {
-                names.put(kind, declaredIn(group, kind.name().toLowerCase(Locale.ROOT)));
+                names.put(kind, nameInGroup(group, kind.name().toLowerCase(Locale.ROOT)));
             }
             String dead = names.get(Kind.DEAD);
-            make(
+            create(
                     names.get(Kind.QUORUM),
                     dead,
                     Map.of("x-queue-type", "quorum", "x-delivery-limit", 2L));
-            make(names.get(Kind.TTL), dead, Map.of("x-message-ttl", 150L));
-            make(names.get(Kind.PRIORITY), dead, Map.of("x-max-priority", 3L));
-            make(
+            create(names.get(Kind.TTL), dead, Map.of("x-message-ttl", 150L));
+            create(names.get(Kind.PRIORITY), dead, Map.of("x-max-priority", 3L));
+            create(
                     names.get(Kind.SHORT),
                     null,
                     Map.of("x-max-length", 4L, "x-overflow", "reject-publish"));
-            make(names.get(Kind.PLAIN), dead, Map.of());
-            make(dead, null, Map.of());
-            make(names.get(Kind.BACKLOG), null, Map.of());
-            make(names.get(Kind.TIMED), dead, Map.of("x-consumer-timeout", TIMEOUT_MS));
-            make(names.get(Kind.SINGLE), null, Map.of("x-single-active-consumer", true));
-            make(names.get(Kind.FAR), null, Map.of());
-            make(names.get(Kind.FAR_SINGLE), null, Map.of("x-single-active-consumer", true));
-            make(
+            create(names.get(Kind.PLAIN), dead, Map.of());
+            create(dead, null, Map.of());
+            create(names.get(Kind.BACKLOG), null, Map.of());
+            create(names.get(Kind.TIMED), dead, Map.of("x-consumer-timeout", TIMEOUT_MS));
+            create(names.get(Kind.SINGLE), null, Map.of("x-single-active-consumer", true));
+            create(names.get(Kind.FAR), null, Map.of());
+            create(names.get(Kind.FAR_SINGLE), null, Map.of("x-single-active-consumer", true));
+            create(
                     names.get(Kind.STREAM),
                     null,
                     Map.of("x-queue-type", "stream", "x-max-length-bytes", STREAM_BYTES));
-            make(
+            create(
                     names.get(Kind.AGED),
                     null,
                     Map.of("x-queue-type", "stream", "x-max-age", STREAM_AGE_MS / 1_000 + "s"));
-            String name = declaredIn(group, "delayed");
-            machines.make(exchange(name, "x-delayed-message", table("x-delayed-type", "direct")));
-            machines.make(bind(name, names.get(Kind.PLAIN), "key"));
+            String name = nameInGroup(group, "delayed");
+            machines.assertApplied(exchange(name, "x-delayed-message", table("x-delayed-type", "direct")));
+            machines.assertApplied(bind(name, names.get(Kind.PLAIN), "key"));
             delayed.put(group, name);
             Map<Kind, QueueView> queues = new TreeMap<>();
             names.forEach(
@@ -136,7 +136,7 @@ final class SimTopology {
     }
 
     /// A name whose slot lies in the group.
-    private String declaredIn(int group, String prefix) {
+    private String nameInGroup(int group, String prefix) {
         for (int i = 0; ; i++) {
             String name = prefix + "-" + i;
             if (machines.groupOf(name) == group) {
@@ -145,13 +145,13 @@ final class SimTopology {
         }
     }
 
-    private void make(String name, @Nullable String dead, Map<String, Object> arguments) {
+    private void create(String name, @Nullable String dead, Map<String, Object> arguments) {
         Map<String, Object> all = new TreeMap<>(arguments);
         if (dead != null) {
             all.put("x-dead-letter-exchange", "");
             all.put("x-dead-letter-routing-key", dead);
         }
-        machines.make(declare(name, new FieldTable(all)));
+        machines.assertApplied(declare(name, new FieldTable(all)));
     }
 
     /// The newest.
@@ -180,47 +180,47 @@ final class SimTopology {
     // --- what comes and goes ---------------------------------------------------------------------
 
     /// The name of the queue of the group that goes for that reason.
-    String passing(int group, Leaving why) {
-        return declaredIn(group, why.name().toLowerCase(Locale.ROOT));
+    String transientQueue(int group, DeletionCause cause) {
+        return nameInGroup(group, cause.name().toLowerCase(Locale.ROOT));
     }
 
     /// That queue, as somebody sees it who has that view; `null` if it is not there.
-    @Nullable QueueView passing(TopologyView seen, int group, Leaving why) {
-        return Objects.requireNonNull(seen.vhost(Machines.VHOST)).queue(passing(group, why));
+    @Nullable QueueView transientQueue(TopologyView snapshot, int group, DeletionCause cause) {
+        return Objects.requireNonNull(snapshot.vhost(TopologyFixture.VHOST)).queue(transientQueue(group, cause));
     }
 
-    QueueView declarePassing(int group, Leaving why) {
-        String name = passing(group, why);
+    QueueView declareTransient(int group, DeletionCause cause) {
+        String name = transientQueue(group, cause);
         FieldTable arguments =
-                why == Leaving.EXPIRED ? table("x-expires", EXPIRES_MS) : FieldTable.EMPTY;
-        machines.make(
+                cause == DeletionCause.EXPIRED ? table("x-expires", EXPIRES_MS) : FieldTable.EMPTY;
+        machines.assertApplied(
                 new DeclareQueue(
-                        Machines.VHOST, name, true, why == Leaving.AUTO_DELETED, "", arguments));
+                        TopologyFixture.VHOST, name, true, cause == DeletionCause.AUTO_DELETED, "", arguments));
         view = machines.view();
-        leaving.put(machines.queue(name).id(), why);
+        deletionCauses.put(machines.queue(name).id(), cause);
         return machines.queue(name);
     }
 
     void delete(QueueView queue) {
-        machines.make(new DeleteQueue(queue.vhost(), queue.name(), queue.id()));
+        machines.assertApplied(new DeleteQueue(queue.vhost(), queue.name(), queue.id()));
         view = machines.view();
-        gone.add(queue.id());
+        deleted.add(queue.id());
     }
 
     /// `null` for a queue that stays.
-    @Nullable Leaving leavingOf(long queue) {
-        return leaving.get(queue);
+    @Nullable DeletionCause deletionCauseOf(long queue) {
+        return deletionCauses.get(queue);
     }
 
     /// It was there, and is deleted.
-    boolean isGone(long queue) {
-        return gone.contains(queue);
+    boolean isDeleted(long queue) {
+        return deleted.contains(queue);
     }
 
     /// All that are there and may go.
-    List<QueueView> passing() {
-        return Objects.requireNonNull(view.vhost(Machines.VHOST)).queues().stream()
-                .filter(queue -> leaving.containsKey(queue.id()))
+    List<QueueView> transientQueue() {
+        return Objects.requireNonNull(view.vhost(TopologyFixture.VHOST)).queues().stream()
+                .filter(queue -> deletionCauses.containsKey(queue.id()))
                 .toList();
     }
 }

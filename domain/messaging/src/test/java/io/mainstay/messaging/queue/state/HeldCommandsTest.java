@@ -9,7 +9,7 @@ import io.mainstay.messaging.queue.command.QueueCommand.Held;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommand.Settle;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
-import io.mainstay.messaging.queue.command.Sequences;
+import io.mainstay.messaging.queue.command.MessageSequence;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +54,7 @@ class HeldCommandsTest {
     }
 
     @Test
-    void nothingIsSeenBeforeTheEndAndThenAllOfIt() {
+    void heldCommandsBecomeVisibleAtomicallyOnCommit() {
         QueueMachine machine = machine();
         apply(machine, 1, message(1_000));
         apply(machine, 2, held(1, message(2_000)));
@@ -63,7 +63,7 @@ class HeldCommandsTest {
         assertThat(messages(machine)).isEqualTo(1);
         assertThat(apply(machine, 5, new CommitHeld(PROCESS, 1, 3))).isEqualTo(PublishReply.STORED);
         assertThat(messages(machine)).isEqualTo(2);
-        Lane lane = machine.queue(QUEUE).lane(0);
+        PriorityLevel lane = machine.queue(QUEUE).level(0);
         assertThat(lane.floor()).isEqualTo(1);
         assertThat(lane.entry(1).address()).isEqualTo(2_000);
         assertThat(lane.entry(1).timeMs()).as("of the commit").isEqualTo(5);
@@ -73,7 +73,7 @@ class HeldCommandsTest {
     }
 
     @Test
-    void nothingHappensIfAPartIsMissing() {
+    void nothingIsAppliedIfPartIsMissing() {
         QueueMachine machine = machine();
         apply(machine, 1, held(1, message(2_000)));
         assertThat(apply(machine, 2, new CommitHeld(PROCESS, 1, 2)))
@@ -97,7 +97,7 @@ class HeldCommandsTest {
     }
 
     @Test
-    void partsWithoutAnEndGoAfterAWhileWithWhateverComesNext() {
+    void uncommittedPartsExpireOnLaterCommand() {
         QueueMachine machine = machine();
         apply(machine, 1, held(1, message(2_000)));
         apply(machine, 600_001, held(2, message(3_000)));
@@ -110,7 +110,7 @@ class HeldCommandsTest {
     }
 
     @Test
-    void piecesOfAMessageWithoutAnEndGoAfterAWhileWithWhateverComesNext() {
+    void abandonedChunksExpireOnLaterCommand() {
         QueueMachine machine = machine();
         apply(machine, 1, new QueueCommand.Chunk(PROCESS, 8, 2_000, 50));
         apply(machine, 10, new QueueCommand.Chunk(PROCESS, 9, 3_000, 50));
@@ -140,22 +140,22 @@ class HeldCommandsTest {
     }
 
     @Test
-    void theOneWhoCommitsHearsOfAFullQueue() {
+    void commitReportsFullQueue() {
         QueueMachine machine = machine();
         apply(machine, 0, new QueueCommand.Open(QUEUE, 1, -1));
         apply(machine, 1, held(1, message(2_000)));
         apply(machine, 1, held(1, message(3_000)));
         assertThat(apply(machine, 2, new CommitHeld(PROCESS, 1, 2)))
-                .isEqualTo(PublishReply.REFUSED);
+                .isEqualTo(PublishReply.REJECTED);
         assertThat(messages(machine)).isEqualTo(1);
     }
 
     @Test
-    void aHeldPublishKnowsWhereItsMessageLies() {
-        int head = QueueCommandCodec.HELD_HEAD_BYTES + QueueCommandCodec.publishHeadBytes(1);
+    void heldPublishDecodesItsMessageAddress() {
+        int head = QueueCommandCodec.HELD_HEADER_BYTES + QueueCommandCodec.publishHeaderBytes(1);
         ByteBuffer command = ByteBuffer.allocate(3 + head + 20).position(3);
-        QueueCommandCodec.heldHead(command, PROCESS, 8);
-        QueueCommandCodec.publishHead(command, -1, 12, new long[] {QUEUE, 200}, 1);
+        QueueCommandCodec.writeHeldHeader(command, PROCESS, 8);
+        QueueCommandCodec.writePublishHeader(command, -1, 12, new long[] {QUEUE, 200}, 1);
         command.rewind().position(3);
         Held held = (Held) QueueCommandCodec.decode(QueueCommandCodec.VERSION, command, 10_000);
         assertThat(held.process()).isEqualTo(PROCESS);
@@ -169,16 +169,16 @@ class HeldCommandsTest {
     /// Messages and transactions side by side, several blocks of them; what is named of bodies is always what waits.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void bodiesOfALongQueueAreNamedWhateverTheirOrder(long seed) {
+    void payloadsOfLongQueueAreReportedInAnyAddressOrder(long seed) {
         RandomGenerator random = new SplittableRandom(seed);
-        CheckedBlocks blocks = new CheckedBlocks(5);
+        CheckedBlockStore blocks = new CheckedBlockStore(5);
         QueueMachine machine = new QueueMachine(blocks);
         apply(machine, 0, new QueueCommand.Open(QUEUE, -1, -1));
         TreeMap<Long, Long> live = new TreeMap<>();
         TreeMap<Long, List<Long>> held = new TreeMap<>();
         long address = 1_000;
         long tail = 0;
-        for (; tail < 4 * EntryIndex.BLOCK; tail++, address += BYTES) {
+        for (; tail < 4 * EntryIndex.BLOCK_ENTRIES; tail++, address += BYTES) {
             apply(machine, 0, message(address));
             live.put(tail, address);
         }
@@ -204,8 +204,8 @@ class HeldCommandsTest {
                 }
                 case 3 -> {
                     // Consumers are slower for most of the time, and catch up now and then.
-                    int most = random.nextInt(20) == 0 ? live.size() : count;
-                    for (int i = 0; i < most && !live.isEmpty(); i++) {
+                    int max = random.nextInt(20) == 0 ? live.size() : count;
+                    for (int i = 0; i < max && !live.isEmpty(); i++) {
                         Long near = live.ceilingKey(live.firstKey() + random.nextInt(3));
                         long number = near == null ? live.firstKey() : near;
                         live.remove(number);
@@ -253,7 +253,7 @@ class HeldCommandsTest {
             machine.forEachPayload(from, to, named::put);
             assertThat(named).isEqualTo(all.subMap(from, true, to, false));
         }
-        Lane lane = machine.queue(QUEUE).laneOf(Sequences.of(0, 0));
+        PriorityLevel lane = machine.queue(QUEUE).levelOf(MessageSequence.of(0, 0));
         long n = lane.nextLive(0);
         for (var message : live.entrySet()) {
             assertThat(n).isEqualTo(message.getKey());

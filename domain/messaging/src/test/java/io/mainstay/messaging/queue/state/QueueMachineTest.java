@@ -7,7 +7,7 @@ import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
-import io.mainstay.messaging.queue.command.Sequences;
+import io.mainstay.messaging.queue.command.MessageSequence;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,19 +31,19 @@ class QueueMachineTest {
     private static final int QUEUES = 4;
 
     /// The lowest ones, and those around the change of a sequence's sign.
-    private static final int[] LANES = {0, 1, 127, 128, 255};
+    private static final int[] PRIORITIES = {0, 1, 127, 128, 255};
 
     private static final int STORED_BYTES = 100;
-    private static final int PIECE_BYTES = 400;
+    private static final int CHUNK_BYTES = 400;
     private static final int LARGE_BYTES = 1_000;
     private static final int UPLOADS = 3;
-    private static final long PART = 77;
+    private static final long PROCESS = 77;
     private static final int TRANSACTIONS = 3;
 
     /// A message of the model, by sequence.
     ///
     /// @param pieces address and bytes of each in turn, of a large one
-    private record Message(long address, int bodyBytes, List<Long> pieces) {}
+    private record Message(long address, int bodyBytes, List<Long> chunks) {}
 
     private static final class Model {
         final Map<Long, TreeMap<Long, Message>> queues = new TreeMap<>();
@@ -58,12 +58,12 @@ class QueueMachineTest {
         final Map<Long, List<QueueCommand>> held = new TreeMap<>();
 
         /// What queues took of publishers that number their messages: publisher and sequence, by queue.
-        final Map<Long, Set<String>> taken = new TreeMap<>();
+        final Map<Long, Set<String>> storedIds = new TreeMap<>();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void holdsWhatTheModelHolds(long seed) {
+    void matchesModel(long seed) {
         RandomGenerator random = new SplittableRandom(seed);
         QueueMachine machine = new QueueMachine();
         Model model = new Model();
@@ -95,21 +95,21 @@ class QueueMachineTest {
                             ? new QueueCommand.Delete(queue)
                             : new QueueCommand.Reserve(
                                     queue,
-                                    Sequences.of(
-                                            LANES[random.nextInt(LANES.length)],
+                                    MessageSequence.of(
+                                            PRIORITIES[random.nextInt(PRIORITIES.length)],
                                             random.nextInt(100)));
             case 2, 3, 4, 5, 6 -> settle(random, model, queue);
             case 7 ->
                     random.nextInt(4) == 0 && model.queues.containsKey(queue)
                             ? new QueueCommand.Truncate(queue, random.nextInt(200))
-                            : comeBack(random, model, queue);
+                            : returnCommand(random, model, queue);
             case 8, 9 ->
                     new QueueCommand.Chunk(
-                            PART, random.nextInt(UPLOADS), address + 1_000, PIECE_BYTES);
+                            PROCESS, random.nextInt(UPLOADS), address + 1_000, CHUNK_BYTES);
             case 10 -> publishChunked(random, model, queue, address);
             case 11, 12, 13, 14 ->
                     new QueueCommand.Held(
-                            PART,
+                            PROCESS,
                             random.nextInt(TRANSACTIONS),
                             switch (random.nextInt(7)) {
                                 case 0 -> publishChunked(random, model, queue, address);
@@ -124,7 +124,7 @@ class QueueMachineTest {
                 int there = model.held.getOrDefault(transaction, List.of()).size();
                 // Another number than there are: nothing of it happens.
                 yield new QueueCommand.CommitHeld(
-                        PART, transaction, random.nextInt(8) == 0 ? there - 1 : there);
+                        PROCESS, transaction, random.nextInt(8) == 0 ? there - 1 : there);
             }
             default -> publish(random, queue, address);
         };
@@ -142,7 +142,7 @@ class QueueMachineTest {
 
     private static Publish publish(RandomGenerator random, long queue, long address) {
         long other = random.nextInt(QUEUES);
-        int lane = LANES[random.nextInt(LANES.length)];
+        int lane = PRIORITIES[random.nextInt(PRIORITIES.length)];
         long[] targets =
                 other == queue ? new long[] {queue, lane} : new long[] {queue, lane, other, 0};
         return new Publish(address + 1_000, STORED_BYTES, random.nextInt(90), -1, targets);
@@ -161,7 +161,7 @@ class QueueMachineTest {
         int chunks = there + (random.nextInt(10) == 0 ? 1 : 0);
         long[] targets = {queue, 0, (queue + 1) % QUEUES, 1};
         return new QueueCommand.PublishChunked(
-                PART, upload, chunks, address + 1_000, STORED_BYTES, LARGE_BYTES, -1, targets);
+                PROCESS, upload, chunks, address + 1_000, STORED_BYTES, LARGE_BYTES, -1, targets);
     }
 
     private static QueueCommand settle(RandomGenerator random, Model model, long queue) {
@@ -170,15 +170,15 @@ class QueueMachineTest {
         long[] ranges = new long[there.isEmpty() ? 0 : 2 * (1 + random.nextInt(3))];
         for (int i = 0; i < ranges.length; i += 2) {
             long first = there.get(random.nextInt(Math.min(there.size(), 20)));
-            long tail = model.tails.get(queue).get(Sequences.lane(first));
-            long last = Math.min(Sequences.number(first) + random.nextInt(8), tail - 1);
+            long tail = model.tails.get(queue).get(MessageSequence.priority(first));
+            long last = Math.min(MessageSequence.number(first) + random.nextInt(8), tail - 1);
             ranges[i] = first;
-            ranges[i + 1] = Sequences.of(Sequences.lane(first), last);
+            ranges[i + 1] = MessageSequence.of(MessageSequence.priority(first), last);
         }
         return new QueueCommand.Settle(queue, ranges);
     }
 
-    private static QueueCommand comeBack(RandomGenerator random, Model model, long queue) {
+    private static QueueCommand returnCommand(RandomGenerator random, Model model, long queue) {
         List<Long> there =
                 new ArrayList<>(model.queues.getOrDefault(queue, new TreeMap<>()).keySet());
         return new QueueCommand.Return(
@@ -212,7 +212,7 @@ class QueueMachineTest {
                 model.tails.remove(delete.queue());
                 model.returns.remove(delete.queue());
                 model.limits.remove(delete.queue());
-                model.taken.remove(delete.queue());
+                model.storedIds.remove(delete.queue());
             }
             case QueueCommand.Once once -> {
                 String id = once.publisher() + " " + once.sequence();
@@ -220,10 +220,10 @@ class QueueMachineTest {
             }
             case Publish _, QueueCommand.PublishChunked _ -> apply(model, command, "");
             case QueueCommand.Chunk chunk -> {
-                List<Long> pieces =
+                List<Long> chunkLocations =
                         model.uploads.computeIfAbsent(chunk.upload(), u -> new ArrayList<>());
-                pieces.add(chunk.address());
-                pieces.add((long) chunk.bytes());
+                chunkLocations.add(chunk.address());
+                chunkLocations.add((long) chunk.bytes());
             }
             case QueueCommand.Settle settle -> {
                 TreeMap<Long, Message> messages =
@@ -280,8 +280,8 @@ class QueueMachineTest {
         if (command instanceof Publish publish) {
             publish(model, publish, List.of(), id);
         } else if (command instanceof QueueCommand.PublishChunked large) {
-            List<Long> pieces = model.uploads.remove(large.upload());
-            if (pieces != null && pieces.size() == 2 * large.chunks()) {
+            List<Long> chunkLocations = model.uploads.remove(large.upload());
+            if (chunkLocations != null && chunkLocations.size() == 2 * large.chunks()) {
                 publish(
                         model,
                         new Publish(
@@ -290,30 +290,30 @@ class QueueMachineTest {
                                 large.bodyBytes(),
                                 large.ttlMs(),
                                 large.targets()),
-                        pieces,
+                        chunkLocations,
                         id);
             }
         }
     }
 
-    private static void publish(Model model, Publish publish, List<Long> pieces, String id) {
+    private static void publish(Model model, Publish publish, List<Long> chunkLocations, String id) {
         for (int i = 0; i < publish.targets().length; i += 2) {
             TreeMap<Long, Message> messages = model.queues.get(publish.targets()[i]);
             if (messages == null) {
                 continue;
             }
-            Set<String> taken =
-                    model.taken.computeIfAbsent(publish.targets()[i], q -> new TreeSet<>());
+            Set<String> storedIds =
+                    model.storedIds.computeIfAbsent(publish.targets()[i], q -> new TreeSet<>());
             long limit = model.limits.get(publish.targets()[i]);
-            if (!taken.contains(id) && (limit < 0 || messages.size() < limit)) {
+            if (!storedIds.contains(id) && (limit < 0 || messages.size() < limit)) {
                 if (!id.isEmpty()) {
-                    taken.add(id);
+                    storedIds.add(id);
                 }
                 int lane = (int) publish.targets()[i + 1];
                 long number = model.tails.get(publish.targets()[i]).merge(lane, 1L, Long::sum) - 1;
                 messages.put(
-                        Sequences.of(lane, number),
-                        new Message(publish.address(), publish.bodyBytes(), pieces));
+                        MessageSequence.of(lane, number),
+                        new Message(publish.address(), publish.bodyBytes(), chunkLocations));
             }
         }
     }
@@ -324,16 +324,16 @@ class QueueMachineTest {
             ids.add(queue.id());
             TreeMap<Long, Message> found = new TreeMap<>();
             Map<Long, Integer> returns = new TreeMap<>();
-            for (int number : queue.laneNumbers()) {
-                Lane lane = queue.laneOf(Sequences.of(number, 0));
+            for (int number : queue.priorities()) {
+                PriorityLevel lane = queue.levelOf(MessageSequence.of(number, 0));
                 for (long n = lane.nextLive(0); n < lane.tail(); n = lane.nextLive(n + 1)) {
-                    Entry entry = lane.entry(n);
+                    QueueEntry entry = lane.entry(n);
                     found.put(
-                            Sequences.of(number, n),
+                            MessageSequence.of(number, n),
                             new Message(
-                                    entry.address(), entry.bodyBytes(), pieces(machine, entry)));
-                    if (lane.returns(n) > 0) {
-                        returns.put(Sequences.of(number, n), lane.returns(n));
+                                    entry.address(), entry.bodyBytes(), chunks(machine, entry)));
+                    if (lane.returnCount(n) > 0) {
+                        returns.put(MessageSequence.of(number, n), lane.returnCount(n));
                     }
                 }
             }
@@ -344,20 +344,20 @@ class QueueMachineTest {
                     .isEqualTo(found.values().stream().mapToLong(Message::bodyBytes).sum());
         }
         assertThat(ids).isEqualTo(List.copyOf(model.queues.keySet()));
-        compareBodies(machine, model);
+        comparePayloads(machine, model);
     }
 
     /// What is named of any range is what the model's messages have there; a body is counted for each queue.
-    private static void compareBodies(QueueMachine machine, Model model) {
+    private static void comparePayloads(QueueMachine machine, Model model) {
         TreeMap<Long, Integer> all = new TreeMap<>();
         long counted = 0;
-        TreeMap<Long, Integer> pieces = new TreeMap<>();
-        model.uploads.values().forEach(upload -> note(upload, pieces));
+        TreeMap<Long, Integer> chunkLocations = new TreeMap<>();
+        model.uploads.values().forEach(upload -> addChunks(upload, chunkLocations));
         for (TreeMap<Long, Message> messages : model.queues.values()) {
             for (Message message : messages.values()) {
                 all.put(message.address(), STORED_BYTES);
                 counted += STORED_BYTES + StateMachine.PAYLOAD_OVERHEAD_BYTES;
-                note(message.pieces(), pieces);
+                addChunks(message.chunks(), chunkLocations);
             }
         }
         for (List<QueueCommand> commands : model.held.values()) {
@@ -376,10 +376,10 @@ class QueueMachineTest {
                 }
             }
         }
-        for (int bytes : pieces.values()) {
+        for (int bytes : chunkLocations.values()) {
             counted += bytes + StateMachine.PAYLOAD_OVERHEAD_BYTES;
         }
-        all.putAll(pieces);
+        all.putAll(chunkLocations);
         assertThat(machine.livePayloadBytes()).isEqualTo(counted);
         assertThat(machine.payloadsNeededFrom())
                 .isEqualTo(all.isEmpty() ? Long.MAX_VALUE : all.firstKey());
@@ -392,15 +392,15 @@ class QueueMachineTest {
         }
     }
 
-    private static void note(List<Long> pieces, TreeMap<Long, Integer> into) {
-        for (int i = 0; i < pieces.size(); i += 2) {
-            into.put(pieces.get(i), pieces.get(i + 1).intValue());
+    private static void addChunks(List<Long> chunkLocations, TreeMap<Long, Integer> into) {
+        for (int i = 0; i < chunkLocations.size(); i += 2) {
+            into.put(chunkLocations.get(i), chunkLocations.get(i + 1).intValue());
         }
     }
 
-    private static List<Long> pieces(QueueMachine machine, Entry entry) {
-        return entry.isLarge()
-                ? Arrays.stream(machine.piecesOf(entry)).boxed().toList()
+    private static List<Long> chunks(QueueMachine machine, QueueEntry entry) {
+        return entry.isChunked()
+                ? Arrays.stream(machine.chunksOf(entry)).boxed().toList()
                 : List.of();
     }
 
@@ -425,14 +425,14 @@ class QueueMachineTest {
     }
 
     @Test
-    void aPublishKnowsWhereItsMessageLies() {
+    void publishDecodesItsMessageAddress() {
         ByteBuffer properties = ByteBuffer.wrap(new byte[] {0, 0});
         byte[] name = {'x'};
         byte[] key = {'k', 'k'};
-        int head = QueueCommandCodec.publishHeadBytes(2);
+        int head = QueueCommandCodec.publishHeaderBytes(2);
         ByteBuffer command = ByteBuffer.allocate(head + StoredMessage.bytes(name, key, 2, 3));
-        QueueCommandCodec.publishHead(command, 5_000, 3, new long[] {7, 1, 8, 255}, 2);
-        StoredMessage.writeHead(command, name, key, properties);
+        QueueCommandCodec.writePublishHeader(command, 5_000, 3, new long[] {7, 1, 8, 255}, 2);
+        StoredMessage.writePrefix(command, name, key, properties);
         command.put(new byte[] {1, 2, 3}).flip();
 
         Publish publish =

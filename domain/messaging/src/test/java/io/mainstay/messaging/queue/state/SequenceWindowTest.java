@@ -18,7 +18,7 @@ class SequenceWindowTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void hasWhatCameAndWhatIsTooFarBelow(long seed) {
+    void containsReceivedSequencesAndThoseBelowWindow(long seed) {
         RandomGenerator random = new SplittableRandom(seed);
         SequenceWindow window = new SequenceWindow(1, "p");
         TreeSet<Long> came = new TreeSet<>();
@@ -45,7 +45,7 @@ class SequenceWindowTest {
     }
 
     @Test
-    void takesWhatIsMissingInAnyOrder() {
+    void acceptsMissingSequencesInAnyOrder() {
         SequenceWindow window = new SequenceWindow(1, "p");
         window.add(SIZE - 1);
         for (long sequence = SIZE - 2; sequence >= 0; sequence--) {
@@ -59,7 +59,7 @@ class SequenceWindowTest {
     }
 
     @Test
-    void knowsTheHighestNumbersThereAre() {
+    void handlesSequencesNearLongMax() {
         SequenceWindow window = new SequenceWindow(1, "p");
         window.add(Long.MAX_VALUE);
         assertThat(window.has(Long.MAX_VALUE)).isTrue();
@@ -74,7 +74,7 @@ class SequenceWindowTest {
     /// The number behind the highest one there is does not exist: counting up to it must end.
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void takesTheHighestNumbersOneAfterTheOther() {
+    void acceptsConsecutiveSequencesUpToLongMax() {
         SequenceWindow window = new SequenceWindow(1, "p");
         window.add(Long.MAX_VALUE - 2);
         window.add(Long.MAX_VALUE);

@@ -1,10 +1,10 @@
 package io.mainstay.messaging.topology.service;
 
-import static io.mainstay.messaging.topology.Machines.VHOST;
-import static io.mainstay.messaging.topology.Machines.bind;
-import static io.mainstay.messaging.topology.Machines.declare;
-import static io.mainstay.messaging.topology.Machines.exclusive;
-import static io.mainstay.messaging.topology.Machines.table;
+import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
+import static io.mainstay.messaging.topology.TopologyFixture.bind;
+import static io.mainstay.messaging.topology.TopologyFixture.declare;
+import static io.mainstay.messaging.topology.TopologyFixture.exclusive;
+import static io.mainstay.messaging.topology.TopologyFixture.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +21,7 @@ import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
-import io.mainstay.messaging.api.TopologyOutcome.Refused;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.platform.Platform;
@@ -70,8 +70,8 @@ class TopologyServiceTest {
         journal.close();
     }
 
-    private static TopologyOutcome get(CompletableFuture<TopologyOutcome> answer) throws Exception {
-        return answer.get(60, TimeUnit.SECONDS);
+    private static TopologyOutcome get(CompletableFuture<TopologyOutcome> response) throws Exception {
+        return response.get(60, TimeUnit.SECONDS);
     }
 
     private TopologyOutcome change(TopologyChange change) throws Exception {
@@ -83,7 +83,7 @@ class TopologyServiceTest {
     }
 
     @Test
-    void whatWasAnsweredIsInTheViewAndSurvivesARestartIfItIsDurable() throws Exception {
+    void completedChangeIsVisibleAndSurvivesARestartIfDurable() throws Exception {
         Done declared = (Done) change(declare("durable"));
         assertThat(topology.view().queue(declared.queue().id())).isEqualTo(declared.queue());
         change(new DeclareQueue(VHOST, "transient", false, false, "", FieldTable.EMPTY));
@@ -92,39 +92,39 @@ class TopologyServiceTest {
         assertThat(queues()).containsExactly("durable", "exclusive", "transient");
         close();
         open();
-        assertThat(get(topology.begin())).isEqualTo(Done.CHANGED);
+        assertThat(get(topology.boot())).isEqualTo(Done.CHANGED);
         assertThat(queues()).containsExactly("durable");
         assertThat(topology.view().vhost(VHOST).bindings()).hasSize(1);
         assertThat(topology.view().queue(declared.queue().id())).isEqualTo(declared.queue());
-        assertThat(get(topology.begin())).isEqualTo(Done.UNCHANGED);
+        assertThat(get(topology.boot())).isEqualTo(Done.UNCHANGED);
     }
 
     @Test
-    void theExclusiveQueuesOfAConnectionGoWithIt() throws Exception {
+    void exclusiveQueuesAreDeletedWithTheirConnection() throws Exception {
         topology.change(exclusive("a", "c1"));
         topology.change(exclusive("b", "c1"));
         topology.change(exclusive("c", "c2"));
         // Not waited for: the log keeps the order.
-        assertThat(get(topology.connectionClosed("c1"))).isEqualTo(Done.CHANGED);
+        assertThat(get(topology.onConnectionClosed("c1"))).isEqualTo(Done.CHANGED);
         assertThat(queues()).containsExactly("c");
-        assertThat(topology.connectionClosed("c3")).isCompletedWithValue(Done.UNCHANGED);
-        assertThat(topology.connectionClosed("c1")).isCompletedWithValue(Done.UNCHANGED);
+        assertThat(topology.onConnectionClosed("c3")).isCompletedWithValue(Done.UNCHANGED);
+        assertThat(topology.onConnectionClosed("c1")).isCompletedWithValue(Done.UNCHANGED);
     }
 
     @Test
-    void badArgumentsAreRefusedBeforeTheLogButAfterAComparison() throws Exception {
+    void invalidArgumentsAreRejectedBeforeProposalButAfterTheEquivalenceCheck() throws Exception {
         long revision = topology.view().revision();
         TopologyChange bad = declare("q", table("x-expires", 0));
         assertThat(topology.change(bad))
                 .isCompletedWithValue(
-                        new Refused(
+                        new Rejected(
                                 Reason.PRECONDITION_FAILED,
                                 "invalid arg 'x-expires' for queue 'q' in vhost '/': {value_zero,0}"));
         assertThat(topology.view().revision()).isEqualTo(revision);
         change(declare("q"));
         assertThat(topology.change(bad))
                 .isCompletedWithValue(
-                        new Refused(
+                        new Rejected(
                                 Reason.PRECONDITION_FAILED,
                                 "inequivalent arg 'x-expires' for queue 'q' in vhost '/': received the value '0' of type 'signedint' but current is"
                                         + " none"));
@@ -135,13 +135,13 @@ class TopologyServiceTest {
     }
 
     @Test
-    void whatCannotBeProposedIsUnavailable() throws Exception {
+    void failedProposalIsRejectedAsUnavailable() throws Exception {
         change(exclusive("q", "c1"));
         groups.close();
         assertThat(change(new DeleteQueue(VHOST, "q", 1)))
                 .isInstanceOfSatisfying(
-                        Refused.class,
-                        refused -> assertThat(refused.reason()).isEqualTo(Reason.UNAVAILABLE));
-        assertThat(get(topology.connectionClosed("c1"))).isInstanceOf(Refused.class);
+                        Rejected.class,
+                        rejection -> assertThat(rejection.reason()).isEqualTo(Reason.UNAVAILABLE));
+        assertThat(get(topology.onConnectionClosed("c1"))).isInstanceOf(Rejected.class);
     }
 }

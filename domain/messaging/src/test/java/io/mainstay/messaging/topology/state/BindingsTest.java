@@ -1,11 +1,11 @@
 package io.mainstay.messaging.topology.state;
 
-import static io.mainstay.messaging.topology.Machines.VHOST;
-import static io.mainstay.messaging.topology.Machines.bind;
-import static io.mainstay.messaging.topology.Machines.bindExchange;
-import static io.mainstay.messaging.topology.Machines.declare;
-import static io.mainstay.messaging.topology.Machines.exchange;
-import static io.mainstay.messaging.topology.Machines.table;
+import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
+import static io.mainstay.messaging.topology.TopologyFixture.bind;
+import static io.mainstay.messaging.topology.TopologyFixture.bindExchange;
+import static io.mainstay.messaging.topology.TopologyFixture.declare;
+import static io.mainstay.messaging.topology.TopologyFixture.exchange;
+import static io.mainstay.messaging.topology.TopologyFixture.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,23 +14,23 @@ import io.mainstay.messaging.api.TopologyChange.Unbind;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.FieldTable;
-import io.mainstay.messaging.topology.Machines;
+import io.mainstay.messaging.topology.TopologyFixture;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class BindingsTest {
 
-    private final Machines topology = new Machines();
+    private final TopologyFixture topology = new TopologyFixture();
 
     @BeforeEach
     void declareBoth() {
-        topology.make(exchange("e", "direct"));
-        topology.make(declare("q"));
+        topology.assertApplied(exchange("e", "direct"));
+        topology.assertApplied(declare("q"));
     }
 
     @Test
-    void theSameBindingIsThereOnce() {
+    void duplicateBindingIsStoredOnce() {
         assertThat(topology.change(bind("e", "q", "k"))).isEqualTo(Done.CHANGED);
         assertThat(topology.change(bind("e", "q", "k"))).isEqualTo(Done.UNCHANGED);
         assertThat(topology.change(bind("e", "q", "k", table("a", 1)))).isEqualTo(Done.CHANGED);
@@ -39,12 +39,12 @@ class BindingsTest {
     }
 
     @Test
-    void bothEndsMustBeThere() {
-        topology.assertRefused(
+    void sourceAndDestinationMustExist() {
+        topology.assertRejected(
                 bind("none", "nor this", "k"), Reason.NOT_FOUND, "no exchange 'none' in vhost '/'");
-        topology.assertRefused(
+        topology.assertRejected(
                 bind("e", "none", "k"), Reason.NOT_FOUND, "no queue 'none' in vhost '/'");
-        topology.assertRefused(
+        topology.assertRejected(
                 bindExchange("e", "none", "k"),
                 Reason.NOT_FOUND,
                 "no exchange 'none' in vhost '/'");
@@ -53,17 +53,17 @@ class BindingsTest {
     @Test
     void nothingIsBoundToTheDefaultExchange() {
         String not = "operation not permitted on the default exchange";
-        topology.assertRefused(bind("", "q", "k"), Reason.ACCESS_REFUSED, not);
-        topology.assertRefused(bindExchange("e", "", "k"), Reason.ACCESS_REFUSED, not);
-        topology.assertRefused(
+        topology.assertRejected(bind("", "q", "k"), Reason.ACCESS_REFUSED, not);
+        topology.assertRejected(bindExchange("e", "", "k"), Reason.ACCESS_REFUSED, not);
+        topology.assertRejected(
                 new Unbind(VHOST, "", "q", false, "q", FieldTable.EMPTY),
                 Reason.ACCESS_REFUSED,
                 not);
     }
 
     @Test
-    void removingWhatIsNotThereIsNoError() {
-        topology.make(bind("e", "q", "k"));
+    void removingAMissingBindingSucceeds() {
+        topology.assertApplied(bind("e", "q", "k"));
         assertThat(topology.change(new Unbind(VHOST, "e", "q", false, "other", FieldTable.EMPTY)))
                 .isEqualTo(Done.UNCHANGED);
         assertThat(topology.change(new Unbind(VHOST, "e", "q", false, "k", table("a", 1))))
@@ -74,38 +74,38 @@ class BindingsTest {
     }
 
     @Test
-    void whatAnExchangeCannotUseAsABindingIsRefused() {
-        topology.make(exchange("h", "headers"));
-        topology.make(exchange("c", "x-consistent-hash"));
-        topology.assertRefused(
+    void bindingInvalidForTheExchangeTypeIsRejected() {
+        topology.assertApplied(exchange("h", "headers"));
+        topology.assertApplied(exchange("c", "x-consistent-hash"));
+        topology.assertRejected(
                 bind("h", "q", "", table("x-match", "some")),
                 Reason.PRECONDITION_FAILED,
                 "Invalid x-match field value <<\"some\">>; expected all, any, all-with-x, or any-with-x");
-        topology.assertRefused(
+        topology.assertRejected(
                 bind("h", "q", "", table("x-match", 1)),
                 Reason.PRECONDITION_FAILED,
                 "Invalid x-match field type signedint (value 1); expected longstr");
-        topology.assertRefused(
+        topology.assertRejected(
                 bind("c", "q", "many"),
                 Reason.PRECONDITION_FAILED,
                 "The binding key must be an integer: <<\"many\">>");
-        topology.assertRefused(
+        topology.assertRejected(
                 bind("c", "q", "0"),
                 Reason.PRECONDITION_FAILED,
                 "The binding key must be greater than 0");
-        topology.assertRefused(
+        topology.assertRejected(
                 bind("c", "q", "10001"),
                 Reason.PRECONDITION_FAILED,
                 "The binding key must not exceed 10000");
-        topology.make(bind("c", "q", "10000"));
+        topology.assertApplied(bind("c", "q", "10000"));
     }
 
     @Test
-    void bindingsAreShownFromBothEndsInTheOrderOfTheirDeclaration() {
-        topology.make(bind("e", "q", "b"));
-        topology.make(bind("e", "q", "a"));
-        topology.make(bind("amq.topic", "q", "#"));
-        topology.make(bindExchange("e", "amq.topic", "x"));
+    void bindingsAreListedFromBothEndsInDeclarationOrder() {
+        topology.assertApplied(bind("e", "q", "b"));
+        topology.assertApplied(bind("e", "q", "a"));
+        topology.assertApplied(bind("amq.topic", "q", "#"));
+        topology.assertApplied(bindExchange("e", "amq.topic", "x"));
         assertThat(topology.vhost().bindingsFrom("e"))
                 .extracting(BindingView::routingKey)
                 .containsExactly("b", "a", "x");
@@ -118,11 +118,11 @@ class BindingsTest {
     }
 
     @Test
-    void aBindingHasAKeyOfItsOwnForUrls() {
-        topology.make(bind("e", "q", ""));
-        topology.make(bind("e", "q", "a b/#~"));
-        topology.make(bind("e", "q", "", table("a", 1)));
-        topology.make(bind("e", "q", "", table("a", 2)));
+    void bindingHasAUniqueUrlSafePropertiesKey() {
+        topology.assertApplied(bind("e", "q", ""));
+        topology.assertApplied(bind("e", "q", "a b/#~"));
+        topology.assertApplied(bind("e", "q", "", table("a", 1)));
+        topology.assertApplied(bind("e", "q", "", table("a", 2)));
         assertThat(topology.vhost().bindingsFrom("e"))
                 .extracting(BindingView::propertiesKey)
                 .doesNotHaveDuplicates()

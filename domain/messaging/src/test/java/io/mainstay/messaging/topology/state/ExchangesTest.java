@@ -1,12 +1,12 @@
 package io.mainstay.messaging.topology.state;
 
-import static io.mainstay.messaging.topology.Machines.VHOST;
-import static io.mainstay.messaging.topology.Machines.autoDelete;
-import static io.mainstay.messaging.topology.Machines.bind;
-import static io.mainstay.messaging.topology.Machines.bindExchange;
-import static io.mainstay.messaging.topology.Machines.declare;
-import static io.mainstay.messaging.topology.Machines.exchange;
-import static io.mainstay.messaging.topology.Machines.table;
+import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
+import static io.mainstay.messaging.topology.TopologyFixture.autoDelete;
+import static io.mainstay.messaging.topology.TopologyFixture.bind;
+import static io.mainstay.messaging.topology.TopologyFixture.bindExchange;
+import static io.mainstay.messaging.topology.TopologyFixture.declare;
+import static io.mainstay.messaging.topology.TopologyFixture.exchange;
+import static io.mainstay.messaging.topology.TopologyFixture.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,7 +20,7 @@ import io.mainstay.messaging.api.TopologyChange.Unbind;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.FieldTable;
-import io.mainstay.messaging.topology.Machines;
+import io.mainstay.messaging.topology.TopologyFixture;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,11 +28,11 @@ import java.util.Objects;
 
 class ExchangesTest {
 
-    private final Machines topology = new Machines();
+    private final TopologyFixture topology = new TopologyFixture();
 
     @Test
     void eachVirtualHostStartsWithThePredeclaredExchanges() {
-        topology.make(new PutVhost("shop", "the shop"));
+        topology.assertApplied(new PutVhost("shop", "the shop"));
         for (String vhost : new String[] {"/", "shop"}) {
             assertThat(Objects.requireNonNull(topology.view().vhost(vhost)).exchanges())
                     .extracting(ExchangeView::name, ExchangeView::type, ExchangeView::internal)
@@ -49,7 +49,7 @@ class ExchangesTest {
     }
 
     @Test
-    void declaringAgainAlikeChangesNothing() {
+    void equivalentRedeclarationChangesNothing() {
         assertThat(topology.change(exchange("e", "topic"))).isEqualTo(Done.CHANGED);
         long revision = topology.view().revision();
         assertThat(topology.change(exchange("e", "topic"))).isEqualTo(Done.UNCHANGED);
@@ -58,25 +58,25 @@ class ExchangesTest {
     }
 
     @Test
-    void aDifferenceIsNamedInRabbitmqsWords() {
-        topology.make(exchange("e", "fanout"));
-        topology.assertRefused(
+    void inequivalenceIsReportedInRabbitmqWording() {
+        topology.assertApplied(exchange("e", "fanout"));
+        topology.assertRejected(
                 exchange("e", "direct"),
                 Reason.PRECONDITION_FAILED,
                 "inequivalent arg 'type' for exchange 'e' in vhost '/': received 'direct' but current is 'fanout'");
-        topology.assertRefused(
+        topology.assertRejected(
                 new DeclareExchange(VHOST, "e", "fanout", false, false, false, FieldTable.EMPTY),
                 Reason.PRECONDITION_FAILED,
                 "inequivalent arg 'durable' for exchange 'e' in vhost '/': received 'false' but current is 'true'");
-        topology.assertRefused(
+        topology.assertRejected(
                 autoDelete("e", "fanout"),
                 Reason.PRECONDITION_FAILED,
                 "inequivalent arg 'auto_delete' for exchange 'e' in vhost '/': received 'true' but current is 'false'");
-        topology.assertRefused(
+        topology.assertRejected(
                 new DeclareExchange(VHOST, "e", "fanout", true, false, true, FieldTable.EMPTY),
                 Reason.PRECONDITION_FAILED,
                 "inequivalent arg 'internal' for exchange 'e' in vhost '/': received 'true' but current is 'false'");
-        topology.assertRefused(
+        topology.assertRejected(
                 exchange("e", "fanout", table("alternate-exchange", "other")),
                 Reason.PRECONDITION_FAILED,
                 "inequivalent arg 'alternate-exchange' for exchange 'e' in vhost '/': received the value 'other' of type 'longstr' but current is"
@@ -87,66 +87,66 @@ class ExchangesTest {
 
     @Test
     void typesNamesAndArgumentsAreChecked() {
-        topology.assertRefused(
+        topology.assertRejected(
                 exchange("e", "x"), Reason.COMMAND_INVALID, "unknown exchange type 'x'");
-        topology.assertRefused(
+        topology.assertRejected(
                 exchange("amq.mine", "direct"),
                 Reason.ACCESS_REFUSED,
                 "exchange name 'amq.mine' contains reserved prefix 'amq.*'");
-        topology.assertRefused(
+        topology.assertRejected(
                 exchange("", "direct"),
                 Reason.ACCESS_REFUSED,
                 "operation not permitted on the default exchange");
-        topology.assertRefused(
+        topology.assertRejected(
                 exchange("e", "direct", table("alternate-exchange", 1)),
                 Reason.PRECONDITION_FAILED,
                 "invalid type 'signedint' for arg 'alternate-exchange' in exchange 'e' in vhost '/'");
-        topology.assertRefused(
+        topology.assertRejected(
                 exchange("e", "x-delayed-message"),
                 Reason.PRECONDITION_FAILED,
                 "Invalid argument, 'x-delayed-type' must be an existing exchange type");
-        topology.assertRefused(
+        topology.assertRejected(
                 exchange("e", "x-consistent-hash", table("hash-property", "reply_to")),
                 Reason.PRECONDITION_FAILED,
                 "Unsupported property: reply_to");
-        topology.assertRefused(
+        topology.assertRejected(
                 new DeclareExchange("no", "e", "direct", true, false, false, FieldTable.EMPTY),
                 Reason.NOT_FOUND,
                 "vhost 'no' not found");
     }
 
     @Test
-    void aDelayedExchangeRoutesAsTheTypeThatItStandsFor() {
-        topology.make(exchange("e", "x-delayed-message", table("x-delayed-type", "topic")));
+    void delayedExchangeRoutesLikeItsDelayedType() {
+        topology.assertApplied(exchange("e", "x-delayed-message", table("x-delayed-type", "topic")));
         assertThat(topology.vhost().exchange("e"))
                 .extracting("type", "routing", "delayed")
                 .containsExactly("x-delayed-message", ExchangeView.Routing.TOPIC, true);
     }
 
     @Test
-    void aDelayedExchangeHasAQueueOfItsOwnThatNoNameReaches() {
-        topology.make(exchange("e", "x-delayed-message", table("x-delayed-type", "direct")));
+    void delayedExchangeHasAHiddenQueue() {
+        topology.assertApplied(exchange("e", "x-delayed-message", table("x-delayed-type", "direct")));
         QueueView own = Objects.requireNonNull(topology.vhost().exchange("e")).delayQueue();
         assertThat(topology.vhost().delayQueues()).containsExactly(own);
         assertThat(topology.vhost().queues()).isEmpty();
         assertThat(topology.vhost().queue("e")).isNull();
         assertThat(topology.restored().vhost().delayQueues()).containsExactly(own);
 
-        topology.make(new DeleteExchange(VHOST, "e", false));
+        topology.assertApplied(new DeleteExchange(VHOST, "e", false));
         assertThat(topology.vhost().delayQueues()).isEmpty();
-        topology.make(exchange("e", "x-delayed-message", table("x-delayed-type", "direct")));
+        topology.assertApplied(exchange("e", "x-delayed-message", table("x-delayed-type", "direct")));
         assertThat(topology.vhost().delayQueues())
                 .extracting(QueueView::id)
                 .doesNotContain(own.id());
     }
 
     @Test
-    void deletingWhatIsNotThereIsNoErrorAndWhatIsUsedIsKeptIfAsked() {
+    void deleteIgnoresAMissingExchangeAndHonoursIfUnused() {
         assertThat(topology.change(new DeleteExchange(VHOST, "e", true))).isEqualTo(Done.UNCHANGED);
-        topology.make(exchange("e", "direct"));
-        topology.make(declare("q"));
-        topology.make(bind("e", "q", "k"));
-        topology.assertRefused(
+        topology.assertApplied(exchange("e", "direct"));
+        topology.assertApplied(declare("q"));
+        topology.assertApplied(bind("e", "q", "k"));
+        topology.assertRejected(
                 new DeleteExchange(VHOST, "e", true),
                 Reason.PRECONDITION_FAILED,
                 "exchange 'e' in vhost '/' in use");
@@ -156,39 +156,39 @@ class ExchangesTest {
     }
 
     @Test
-    void whatTheBrokerKeepsForItselfCannotBeDeleted() {
-        topology.assertRefused(
+    void reservedExchangesCannotBeDeleted() {
+        topology.assertRejected(
                 new DeleteExchange(VHOST, "", false),
                 Reason.ACCESS_REFUSED,
                 "operation not permitted on the default exchange");
-        topology.assertRefused(
+        topology.assertRejected(
                 new DeleteExchange(VHOST, "amq.topic", false),
                 Reason.ACCESS_REFUSED,
                 "deletion of system exchange 'amq.topic' in vhost '/' not allowed");
     }
 
     @Test
-    void anAutoDeleteExchangeGoesWithTheLastBindingThatLeavesIt() {
-        topology.make(autoDelete("e", "direct"));
-        topology.make(declare("q"));
-        topology.make(bind("e", "q", "a"));
-        topology.make(bind("e", "q", "b"));
-        topology.make(new Unbind(VHOST, "e", "q", false, "a", FieldTable.EMPTY));
+    void autoDeleteExchangeIsDeletedWithItsLastOutgoingBinding() {
+        topology.assertApplied(autoDelete("e", "direct"));
+        topology.assertApplied(declare("q"));
+        topology.assertApplied(bind("e", "q", "a"));
+        topology.assertApplied(bind("e", "q", "b"));
+        topology.assertApplied(new Unbind(VHOST, "e", "q", false, "a", FieldTable.EMPTY));
         assertThat(topology.vhost().exchange("e")).isNotNull();
-        topology.make(new Unbind(VHOST, "e", "q", false, "b", FieldTable.EMPTY));
+        topology.assertApplied(new Unbind(VHOST, "e", "q", false, "b", FieldTable.EMPTY));
         assertThat(topology.vhost().exchange("e")).isNull();
     }
 
     @Test
-    void aChainOfAutoDeleteExchangesGoesWithItsQueueHoweverLongItIs() {
-        topology.make(declare("q"));
+    void longChainOfAutoDeleteExchangesIsDeletedWithItsQueue() {
+        topology.assertApplied(declare("q"));
         int length = 20_000;
         for (int i = 0; i < length; i++) {
-            topology.make(autoDelete("e" + i, "fanout"));
-            topology.make(i == 0 ? bind("e0", "q", "") : bindExchange("e" + i, "e" + (i - 1), ""));
+            topology.assertApplied(autoDelete("e" + i, "fanout"));
+            topology.assertApplied(i == 0 ? bind("e0", "q", "") : bindExchange("e" + i, "e" + (i - 1), ""));
         }
         assertThat(topology.route("e" + (length - 1), "")).containsExactly("q");
-        topology.make(new DeleteQueue(VHOST, "q", topology.queue("q").id()));
+        topology.assertApplied(new DeleteQueue(VHOST, "q", topology.queue("q").id()));
         assertThat(topology.vhost().exchanges()).hasSize(7);
         assertThat(topology.vhost().bindings()).isEmpty();
     }

@@ -1,6 +1,6 @@
 package io.mainstay.messaging.topology.state;
 
-import static io.mainstay.messaging.topology.Machines.VHOST;
+import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,7 @@ import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.api.VhostLimit;
-import io.mainstay.messaging.topology.Machines;
+import io.mainstay.messaging.topology.TopologyFixture;
 
 import org.junit.jupiter.api.Test;
 
@@ -23,85 +23,85 @@ import java.util.Arrays;
 
 class LimitsTest {
 
-    private final Machines topology = new Machines();
+    private final TopologyFixture topology = new TopologyFixture();
 
-    private void queues(long most) {
-        topology.make(new PutVhostLimit(VHOST, VhostLimit.MAX_QUEUES, most));
+    private void setQueueLimit(long max) {
+        topology.assertApplied(new PutVhostLimit(VHOST, VhostLimit.MAX_QUEUES, max));
     }
 
     @Test
-    void aVirtualHostTakesNoMoreQueuesThanItsLimit() {
-        queues(2);
-        topology.make(Machines.declare("a"));
-        topology.make(Machines.declare("b"));
-        topology.assertRefused(
-                Machines.declare("c"),
+    void vhostQueueLimitIsEnforced() {
+        setQueueLimit(2);
+        topology.assertApplied(TopologyFixture.declare("a"));
+        topology.assertApplied(TopologyFixture.declare("b"));
+        topology.assertRejected(
+                TopologyFixture.declare("c"),
                 Reason.PRECONDITION_FAILED,
                 "cannot declare queue 'c': queue limit in vhost '/' (2) is reached");
-        topology.assertRefused(
-                Machines.exclusive("c", "someone"),
+        topology.assertRejected(
+                TopologyFixture.exclusive("c", "someone"),
                 Reason.PRECONDITION_FAILED,
                 "cannot declare queue 'c': queue limit in vhost '/' (2) is reached");
-        topology.make(Machines.declare("b"));
+        topology.assertApplied(TopologyFixture.declare("b"));
 
-        queues(1);
+        setQueueLimit(1);
         assertThat(topology.vhost().queues()).hasSize(2);
-        queues(3);
-        topology.make(Machines.declare("c"));
-        queues(-1);
-        topology.make(Machines.declare("d"));
-        queues(0);
-        topology.make(Machines.declare("a"));
-        topology.make(new DeleteVhostLimit(VHOST, VhostLimit.MAX_QUEUES));
-        topology.make(Machines.declare("e"));
+        setQueueLimit(3);
+        topology.assertApplied(TopologyFixture.declare("c"));
+        setQueueLimit(-1);
+        topology.assertApplied(TopologyFixture.declare("d"));
+        setQueueLimit(0);
+        topology.assertApplied(TopologyFixture.declare("a"));
+        topology.assertApplied(new DeleteVhostLimit(VHOST, VhostLimit.MAX_QUEUES));
+        topology.assertApplied(TopologyFixture.declare("e"));
     }
 
     @Test
-    void limitsAreShownAndGoWithTheirVirtualHost() {
-        topology.assertRefused(
+    void limitsAreListedAndDeletedWithTheirVhost() {
+        topology.assertRejected(
                 new PutVhostLimit("shop", VhostLimit.MAX_CONNECTIONS, 1),
                 Reason.NOT_FOUND,
                 "vhost 'shop' not found");
-        topology.make(new PutVhost("shop", ""));
+        topology.assertApplied(new PutVhost("shop", ""));
         PutVhostLimit limit = new PutVhostLimit("shop", VhostLimit.MAX_CONNECTIONS, 7);
         assertThat(topology.change(limit)).isEqualTo(Done.CHANGED);
         assertThat(topology.change(limit)).isEqualTo(Done.UNCHANGED);
-        assertThat(topology.view().vhost("shop").most(VhostLimit.MAX_CONNECTIONS)).isEqualTo(7);
-        assertThat(topology.view().vhost("shop").most(VhostLimit.MAX_QUEUES))
+        assertThat(topology.view().vhost("shop").effectiveLimit(VhostLimit.MAX_CONNECTIONS)).isEqualTo(7);
+        assertThat(topology.view().vhost("shop").effectiveLimit(VhostLimit.MAX_QUEUES))
                 .isEqualTo(Long.MAX_VALUE);
-        topology.make(new DeleteVhost("shop"));
-        topology.make(new PutVhost("shop", ""));
+        topology.assertApplied(new DeleteVhost("shop"));
+        topology.assertApplied(new PutVhost("shop", ""));
         assertThat(topology.view().vhost("shop").limits()).isEmpty();
     }
 
     @Test
-    void limitsOfUsersAreShownUntilTheLastIsDeleted() {
-        topology.make(new PutUserLimit("ann", UserLimit.MAX_CHANNELS, 5));
-        topology.make(new PutUserLimit("ann", UserLimit.MAX_CONNECTIONS, -1));
-        assertThat(topology.view().most("ann", UserLimit.MAX_CHANNELS)).isEqualTo(5);
-        assertThat(topology.view().most("ann", UserLimit.MAX_CONNECTIONS))
+    void userLimitsAreListedUntilTheLastIsDeleted() {
+        topology.assertApplied(new PutUserLimit("ann", UserLimit.MAX_CHANNELS, 5));
+        topology.assertApplied(new PutUserLimit("ann", UserLimit.MAX_CONNECTIONS, -1));
+        assertThat(topology.view().effectiveLimit("ann", UserLimit.MAX_CHANNELS)).isEqualTo(5);
+        assertThat(topology.view().effectiveLimit("ann", UserLimit.MAX_CONNECTIONS))
                 .isEqualTo(Long.MAX_VALUE);
-        assertThat(topology.view().most("bob", UserLimit.MAX_CHANNELS)).isEqualTo(Long.MAX_VALUE);
+        assertThat(topology.view().effectiveLimit("bob", UserLimit.MAX_CHANNELS)).isEqualTo(Long.MAX_VALUE);
         DeleteUserLimit delete = new DeleteUserLimit("ann", UserLimit.MAX_CHANNELS);
         assertThat(topology.change(delete)).isEqualTo(Done.CHANGED);
         assertThat(topology.change(delete)).isEqualTo(Done.UNCHANGED);
-        topology.make(new DeleteUserLimit("ann", UserLimit.MAX_CONNECTIONS));
+        topology.assertApplied(new DeleteUserLimit("ann", UserLimit.MAX_CONNECTIONS));
         assertThat(topology.view().userLimits()).isEmpty();
     }
 
     @Test
-    void snapshotsOfBeforeThereWereLimitsOrIncarnationsAreRead() {
-        topology.make(Machines.declare("a"));
-        byte[] bytes = Machines.snapshot(topology.machine);
+    void oldSnapshotsWithoutLimitsOrIncarnationsAreRead() {
+        topology.assertApplied(TopologyFixture.declare("a"));
+        byte[] bytes = TopologyFixture.snapshot(topology.machine);
         // At the end stand two empty lists of limits, one of incarnations, one of tags.
-        int[] less = {0, 4, 2, 1, 0};
+        int[] bytesToTrim = {0, 4, 2, 1, 0};
         for (int version = 1; version <= 4; version++) {
-            byte[] old = Arrays.copyOf(bytes, bytes.length - less[version]);
-            Machines other = new Machines();
+            byte[] old = Arrays.copyOf(bytes, bytes.length - bytesToTrim[version]);
+            TopologyFixture other = new TopologyFixture();
             other.machine.restore(version, ByteBuffer.wrap(old));
             other.machine.publish(10);
-            assertThat(Machines.contents(other.view()))
-                    .isEqualTo(Machines.contents(topology.view()));
+            assertThat(TopologyFixture.contents(other.view()))
+                    .isEqualTo(TopologyFixture.contents(topology.view()));
         }
     }
 }

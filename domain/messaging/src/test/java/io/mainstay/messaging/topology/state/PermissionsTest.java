@@ -1,6 +1,6 @@
 package io.mainstay.messaging.topology.state;
 
-import static io.mainstay.messaging.topology.Machines.VHOST;
+import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,85 +13,85 @@ import io.mainstay.messaging.api.TopologyChange.PutVhost;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyView.Operation;
-import io.mainstay.messaging.topology.Machines;
+import io.mainstay.messaging.topology.TopologyFixture;
 
 import org.junit.jupiter.api.Test;
 
 class PermissionsTest {
 
-    private final Machines topology = new Machines();
+    private final TopologyFixture topology = new TopologyFixture();
 
-    private boolean may(Operation operation, String resource) {
-        return topology.view().may("ann", VHOST, operation, resource);
+    private boolean isPermitted(Operation operation, String resource) {
+        return topology.view().isPermitted("ann", VHOST, operation, resource);
     }
 
     @Test
-    void patternsAreFoundAnywhereInTheName() {
-        assertThat(may(Operation.READ, "q")).isFalse();
-        topology.make(new PutPermission("ann", VHOST, "^ann-", "", ".*"));
-        assertThat(may(Operation.CONFIGURE, "ann-q")).isTrue();
-        assertThat(may(Operation.CONFIGURE, "joann-q")).isFalse();
-        assertThat(may(Operation.WRITE, "q")).isFalse();
-        assertThat(may(Operation.READ, "q")).isTrue();
-        assertThat(topology.view().may("bob", VHOST, Operation.READ, "q")).isFalse();
-        assertThat(topology.view().may("ann", "shop", Operation.READ, "q")).isFalse();
+    void patternsMatchAnywhereInTheName() {
+        assertThat(isPermitted(Operation.READ, "q")).isFalse();
+        topology.assertApplied(new PutPermission("ann", VHOST, "^ann-", "", ".*"));
+        assertThat(isPermitted(Operation.CONFIGURE, "ann-q")).isTrue();
+        assertThat(isPermitted(Operation.CONFIGURE, "joann-q")).isFalse();
+        assertThat(isPermitted(Operation.WRITE, "q")).isFalse();
+        assertThat(isPermitted(Operation.READ, "q")).isTrue();
+        assertThat(topology.view().isPermitted("bob", VHOST, Operation.READ, "q")).isFalse();
+        assertThat(topology.view().isPermitted("ann", "shop", Operation.READ, "q")).isFalse();
     }
 
     @Test
-    void theDefaultExchangeIsMeantByItsLongName() {
-        topology.make(new PutPermission("ann", VHOST, "", "", ""));
-        assertThat(may(Operation.WRITE, "")).isFalse();
-        topology.make(new PutPermission("ann", VHOST, "", "^amq\\.default$", ""));
-        assertThat(may(Operation.WRITE, "")).isTrue();
+    void defaultExchangeIsMatchedAsAmqDefault() {
+        topology.assertApplied(new PutPermission("ann", VHOST, "", "", ""));
+        assertThat(isPermitted(Operation.WRITE, "")).isFalse();
+        topology.assertApplied(new PutPermission("ann", VHOST, "", "^amq\\.default$", ""));
+        assertThat(isPermitted(Operation.WRITE, "")).isTrue();
     }
 
     @Test
     void topicPermissionsRestrictOnlyWhereTheyAreSet() {
-        assertThat(mayPublish("orders.new")).isTrue();
-        topology.make(new PutTopicPermission("ann", VHOST, "e", "^orders\\.", "^{username}\\."));
-        assertThat(mayPublish("orders.new")).isTrue();
-        assertThat(mayPublish("bills.new")).isFalse();
-        assertThat(topology.view().mayTopic("ann", VHOST, "e", Operation.READ, "ann.x")).isTrue();
-        assertThat(topology.view().mayTopic("ann", VHOST, "e", Operation.READ, "bob.x")).isFalse();
-        assertThat(topology.view().mayTopic("ann", VHOST, "other", Operation.WRITE, "b")).isTrue();
-        topology.make(new DeleteTopicPermission("ann", VHOST, "e"));
-        assertThat(mayPublish("bills.new")).isTrue();
+        assertThat(canPublish("orders.new")).isTrue();
+        topology.assertApplied(new PutTopicPermission("ann", VHOST, "e", "^orders\\.", "^{username}\\."));
+        assertThat(canPublish("orders.new")).isTrue();
+        assertThat(canPublish("bills.new")).isFalse();
+        assertThat(topology.view().isTopicPermitted("ann", VHOST, "e", Operation.READ, "ann.x")).isTrue();
+        assertThat(topology.view().isTopicPermitted("ann", VHOST, "e", Operation.READ, "bob.x")).isFalse();
+        assertThat(topology.view().isTopicPermitted("ann", VHOST, "other", Operation.WRITE, "b")).isTrue();
+        topology.assertApplied(new DeleteTopicPermission("ann", VHOST, "e"));
+        assertThat(canPublish("bills.new")).isTrue();
     }
 
-    private boolean mayPublish(String key) {
-        return topology.view().mayTopic("ann", VHOST, "e", Operation.WRITE, key);
+    private boolean canPublish(String key) {
+        return topology.view().isTopicPermitted("ann", VHOST, "e", Operation.WRITE, key);
     }
 
     @Test
-    void permissionsAreShownReplacedAndDeletedAndGoWithTheirVirtualHost() {
-        topology.assertRefused(
+    void permissionsAreListedReplacedDeletedAndRemovedWithTheirVhost() {
+        topology.assertRejected(
                 new PutPermission("ann", "shop", ".*", ".*", ".*"),
                 Reason.NOT_FOUND,
                 "vhost 'shop' not found");
-        topology.make(new PutVhost("shop", ""));
+        topology.assertApplied(new PutVhost("shop", ""));
         PutPermission all = new PutPermission("ann", "shop", ".*", ".*", ".*");
         assertThat(topology.change(all)).isEqualTo(Done.CHANGED);
         assertThat(topology.change(all)).isEqualTo(Done.UNCHANGED);
-        topology.make(new PutTopicPermission("ann", "shop", "e", "", ""));
-        topology.make(new PutTopicPermission("ann", "shop", "f", "", ""));
+        topology.assertApplied(new PutTopicPermission("ann", "shop", "e", "", ""));
+        topology.assertApplied(new PutTopicPermission("ann", "shop", "f", "", ""));
         assertThat(topology.view().permission("ann", "shop")).isNotNull();
         assertThat(topology.change(new DeleteTopicPermission("ann", "shop", "")))
                 .isEqualTo(Done.CHANGED);
         assertThat(topology.view().topicPermissions()).isEmpty();
         assertThat(topology.change(new DeletePermission("ann", "shop"))).isEqualTo(Done.CHANGED);
         assertThat(topology.change(new DeletePermission("ann", "shop"))).isEqualTo(Done.UNCHANGED);
-        topology.make(all);
-        topology.make(new DeleteVhost("shop"));
+        topology.assertApplied(all);
+        topology.assertApplied(new DeleteVhost("shop"));
         assertThat(topology.view().permissions()).isEmpty();
     }
 
     @Test
-    void namesInTopicPatternsAreTakenAsTheyAre() {
+    void variablesInTopicPatternsAreSubstitutedLiterally() {
         String user = "a.{b}[c]\\d";
-        topology.make(new PutTopicPermission(user, VHOST, "e", "^{username}:{vhost}$", ""));
-        assertThat(topology.view().mayTopic(user, VHOST, "e", Operation.WRITE, user + ":/"))
+        topology.assertApplied(new PutTopicPermission(user, VHOST, "e", "^{username}:{vhost}$", ""));
+        assertThat(topology.view().isTopicPermitted(user, VHOST, "e", Operation.WRITE, user + ":/"))
                 .isTrue();
-        assertThat(topology.view().mayTopic(user, VHOST, "e", Operation.WRITE, "ax{b}[c]\\d:/"))
+        assertThat(topology.view().isTopicPermitted(user, VHOST, "e", Operation.WRITE, "ax{b}[c]\\d:/"))
                 .isFalse();
     }
 }

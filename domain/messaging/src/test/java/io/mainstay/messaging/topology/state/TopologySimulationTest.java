@@ -8,7 +8,7 @@ import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.SimWorkload;
-import io.mainstay.messaging.topology.TopologyHistory;
+import io.mainstay.messaging.topology.TopologyCommandGenerator;
 import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 
@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
 class TopologySimulationTest {
 
     @Test
-    void threeMembersAgreeUnderEveryFault() {
+    void threeReplicasAgreeUnderEveryFault() {
         SimulationRunner.run(
                 "domain/messaging TopologySimulationTest#threeMembersAgreeUnderEveryFault",
                 3,
@@ -53,7 +53,7 @@ class TopologySimulationTest {
                                         Placement.initial(1 + random.nextInt(64), 8))));
             }
             TopologyCommand command =
-                    new TopologyHistory(random).next(random.nextLong(1 << 12) << 16);
+                    new TopologyCommandGenerator(random).next(random.nextLong(1 << 12) << 16);
             return new Command(
                     MachineId.TOPOLOGY,
                     TopologyCommandCodec.levelOf(command),

@@ -26,7 +26,7 @@ class PersistentMapTest {
     }
 
     @Test
-    void itSaysWhatAHashMapSaysAndEarlierOnesStayAsTheyWere() {
+    void behavesLikeAHashMapAndKeepsEarlierVersions() {
         for (int seed = 0; seed < 30; seed++) {
             Random random = new Random(seed);
             PersistentMap<Key, Integer> map = PersistentMap.empty();
@@ -55,7 +55,7 @@ class PersistentMapTest {
     }
 
     @Test
-    void differencesAreWhatChangedBetweenTwoOfThem() {
+    void diffReportsTheChangesBetweenTwoMaps() {
         for (int seed = 0; seed < 30; seed++) {
             Random random = new Random(seed);
             PersistentMap<Key, Integer> map = PersistentMap.empty();
@@ -69,23 +69,23 @@ class PersistentMapTest {
                     map = random.nextBoolean() ? map.with(key, random.nextInt()) : map.without(key);
                 }
                 List<Integer> replayed = new ArrayList<>(before.values());
-                map.differences(before, gone -> replayed.remove(gone), replayed::add);
+                map.diff(before, gone -> replayed.remove(gone), replayed::add);
                 assertThat(replayed).containsExactlyInAnyOrderElementsOf(map.values());
             }
-            map.differences(map, gone -> fail("gone"), come -> fail("come"));
+            map.diff(map, gone -> fail("gone"), come -> fail("come"));
         }
     }
 
     /// What has not changed is not looked at.
     @Test
-    void differencesOfAFewTakeAFewSteps() {
+    void diffCostIsProportionalToTheChanges() {
         PersistentMap<Key, Integer> map = PersistentMap.empty();
         for (int i = 0; i < 20_000; i++) {
             map = map.with(Key.of(3 * i + 1), i);
         }
-        List<Integer> told = new ArrayList<>();
-        map.with(Key.of(7), -1).differences(map, told::add, told::add);
-        assertThat(told).contains(2, -1).hasSizeLessThan(100);
+        List<Integer> reported = new ArrayList<>();
+        map.with(Key.of(7), -1).diff(map, reported::add, reported::add);
+        assertThat(reported).contains(2, -1).hasSizeLessThan(100);
     }
 
     private static void assertEqual(PersistentMap<Key, Integer> map, Map<Key, Integer> model) {
@@ -101,7 +101,7 @@ class PersistentMapTest {
     }
 
     @Test
-    void whatIsTakenOutLeavesNothingBehind() {
+    void removedKeysLeaveNoResidue() {
         PersistentMap<Integer, String> map = PersistentMap.empty();
         for (int i = 0; i < 10_000; i++) {
             map = map.with(i, "v");

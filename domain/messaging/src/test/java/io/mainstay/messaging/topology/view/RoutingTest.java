@@ -1,11 +1,11 @@
 package io.mainstay.messaging.topology.view;
 
-import static io.mainstay.messaging.topology.Machines.VHOST;
-import static io.mainstay.messaging.topology.Machines.bind;
-import static io.mainstay.messaging.topology.Machines.bindExchange;
-import static io.mainstay.messaging.topology.Machines.declare;
-import static io.mainstay.messaging.topology.Machines.exchange;
-import static io.mainstay.messaging.topology.Machines.table;
+import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
+import static io.mainstay.messaging.topology.TopologyFixture.bind;
+import static io.mainstay.messaging.topology.TopologyFixture.bindExchange;
+import static io.mainstay.messaging.topology.TopologyFixture.declare;
+import static io.mainstay.messaging.topology.TopologyFixture.exchange;
+import static io.mainstay.messaging.topology.TopologyFixture.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,7 @@ import io.mainstay.messaging.api.RoutedMessage;
 import io.mainstay.messaging.api.TopologyChange.DeleteQueue;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldValue;
-import io.mainstay.messaging.topology.Machines;
+import io.mainstay.messaging.topology.TopologyFixture;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,26 +27,26 @@ import java.util.Objects;
 
 class RoutingTest {
 
-    private final Machines topology = new Machines();
+    private final TopologyFixture topology = new TopologyFixture();
 
     @BeforeEach
     void declareQueues() {
         for (String queue : new String[] {"q1", "q2", "q3"}) {
-            topology.make(declare(queue));
+            topology.assertApplied(declare(queue));
         }
     }
 
     @Test
-    void theDefaultExchangeKnowsEveryQueueByName() {
+    void defaultExchangeRoutesByQueueName() {
         assertThat(topology.route("", "q1")).containsExactly("q1");
         assertThat(topology.route("", "none")).isEmpty();
     }
 
     @Test
     void aDirectExchangeComparesKeys() {
-        topology.make(bind("amq.direct", "q1", "a"));
-        topology.make(bind("amq.direct", "q2", "a"));
-        topology.make(bind("amq.direct", "q2", "b"));
+        topology.assertApplied(bind("amq.direct", "q1", "a"));
+        topology.assertApplied(bind("amq.direct", "q2", "a"));
+        topology.assertApplied(bind("amq.direct", "q2", "b"));
         assertThat(topology.route("amq.direct", "a")).containsExactly("q1", "q2");
         assertThat(topology.route("amq.direct", "b")).containsExactly("q2");
         assertThat(topology.route("amq.direct", "c")).isEmpty();
@@ -54,19 +54,19 @@ class RoutingTest {
 
     @Test
     void aFanoutReachesEachQueueOnceHoweverOftenItIsBound() {
-        topology.make(bind("amq.fanout", "q1", "a"));
-        topology.make(bind("amq.fanout", "q1", "b"));
-        topology.make(bind("amq.fanout", "q2", ""));
+        topology.assertApplied(bind("amq.fanout", "q1", "a"));
+        topology.assertApplied(bind("amq.fanout", "q1", "b"));
+        topology.assertApplied(bind("amq.fanout", "q2", ""));
         assertThat(topology.route("amq.fanout", "x")).containsExactly("q1", "q2");
-        topology.make(new DeleteQueue(VHOST, "q1", topology.queue("q1").id()));
+        topology.assertApplied(new DeleteQueue(VHOST, "q1", topology.queue("q1").id()));
         assertThat(topology.route("amq.fanout", "x")).containsExactly("q2");
     }
 
     @Test
     void queuesThatWereReachedByAnotherKeyAreNotAddedAgain() {
-        topology.make(bind("amq.direct", "q1", "a"));
-        topology.make(bind("amq.direct", "q1", "b"));
-        topology.make(bind("amq.topic", "q1", "#"));
+        topology.assertApplied(bind("amq.direct", "q1", "a"));
+        topology.assertApplied(bind("amq.direct", "q1", "b"));
+        topology.assertApplied(bind("amq.topic", "q1", "#"));
         List<QueueView> into = new ArrayList<>();
         for (String[] way : new String[][] {{"amq.direct", "a"}, {"amq.direct", "b"}, {"", "q1"}}) {
             route(way[0], way[1], into);
@@ -87,9 +87,9 @@ class RoutingTest {
     @Test
     void aHeadersExchangeComparesArgumentsWithHeaders() {
         FieldTable both = table("colour", "red").with("size", 5);
-        topology.make(bind("amq.headers", "q1", "", both.with("x-match", "all")));
-        topology.make(bind("amq.headers", "q2", "", both.with("x-match", "any")));
-        topology.make(bind("amq.headers", "q3", "", table("colour", FieldValue.Void.VOID)));
+        topology.assertApplied(bind("amq.headers", "q1", "", both.with("x-match", "all")));
+        topology.assertApplied(bind("amq.headers", "q2", "", both.with("x-match", "any")));
+        topology.assertApplied(bind("amq.headers", "q3", "", table("colour", FieldValue.Void.VOID)));
         assertThat(topology.route("amq.headers", "", table("colour", "red").with("size", 5L)))
                 .containsExactly("q1", "q2", "q3");
         assertThat(topology.route("amq.headers", "", table("size", (byte) 5)))
@@ -100,69 +100,69 @@ class RoutingTest {
     }
 
     @Test
-    void argumentsWithXAskNothingUnlessTheMatchSaysSo() {
-        FieldTable wish = table("x-kind", "a").with("k", "v");
-        topology.make(bind("amq.headers", "q1", "", wish.with("x-match", "all")));
-        topology.make(bind("amq.headers", "q2", "", wish.with("x-match", "all-with-x")));
-        topology.make(
+    void xArgumentsAreIgnoredUnlessMatchIsWithX() {
+        FieldTable request = table("x-kind", "a").with("k", "v");
+        topology.assertApplied(bind("amq.headers", "q1", "", request.with("x-match", "all")));
+        topology.assertApplied(bind("amq.headers", "q2", "", request.with("x-match", "all-with-x")));
+        topology.assertApplied(
                 bind("amq.headers", "q3", "", table("x-kind", "a").with("x-match", "any-with-x")));
         assertThat(topology.route("amq.headers", "", table("k", "v"))).containsExactly("q1");
-        assertThat(topology.route("amq.headers", "", wish)).containsExactly("q1", "q2", "q3");
+        assertThat(topology.route("amq.headers", "", request)).containsExactly("q1", "q2", "q3");
     }
 
     @Test
-    void nothingAskedIsFulfilledByAllAndNotByAny() {
-        topology.make(bind("amq.headers", "q1", "", FieldTable.EMPTY));
-        topology.make(bind("amq.headers", "q2", "", table("x-match", "any")));
+    void emptyBindingMatchesWithAllButNotWithAny() {
+        topology.assertApplied(bind("amq.headers", "q1", "", FieldTable.EMPTY));
+        topology.assertApplied(bind("amq.headers", "q2", "", table("x-match", "any")));
         assertThat(topology.route("amq.headers", "")).containsExactly("q1");
     }
 
     @Test
-    void exchangesLeadToExchangesAndLoopsEnd() {
-        topology.make(exchange("a", "direct"));
-        topology.make(exchange("b", "fanout"));
-        topology.make(exchange("c", "topic"));
-        topology.make(bindExchange("a", "b", "k.x"));
-        topology.make(bindExchange("b", "c", ""));
-        topology.make(bindExchange("c", "a", "#"));
-        topology.make(bind("a", "q1", "k.x"));
-        topology.make(bind("b", "q1", ""));
-        topology.make(bind("c", "q2", "k.*"));
+    void exchangeBindingsAreFollowedAndCyclesTerminate() {
+        topology.assertApplied(exchange("a", "direct"));
+        topology.assertApplied(exchange("b", "fanout"));
+        topology.assertApplied(exchange("c", "topic"));
+        topology.assertApplied(bindExchange("a", "b", "k.x"));
+        topology.assertApplied(bindExchange("b", "c", ""));
+        topology.assertApplied(bindExchange("c", "a", "#"));
+        topology.assertApplied(bind("a", "q1", "k.x"));
+        topology.assertApplied(bind("b", "q1", ""));
+        topology.assertApplied(bind("c", "q2", "k.*"));
         assertThat(topology.route("a", "k.x")).containsExactly("q1", "q2");
         assertThat(topology.route("b", "other")).containsExactly("q1");
         assertThat(topology.route("a", "other")).isEmpty();
     }
 
     @Test
-    void whatNoBindingTakesGoesToTheAlternateExchange() {
-        topology.make(exchange("first", "direct", table("alternate-exchange", "second")));
-        topology.make(exchange("second", "direct", table("alternate-exchange", "third")));
-        topology.make(exchange("third", "fanout", table("alternate-exchange", "first")));
-        topology.make(bind("first", "q1", "1"));
-        topology.make(bind("second", "q2", "2"));
+    void unroutableMessagesGoToTheAlternateExchange() {
+        topology.assertApplied(exchange("first", "direct", table("alternate-exchange", "second")));
+        topology.assertApplied(exchange("second", "direct", table("alternate-exchange", "third")));
+        topology.assertApplied(exchange("third", "fanout", table("alternate-exchange", "first")));
+        topology.assertApplied(bind("first", "q1", "1"));
+        topology.assertApplied(bind("second", "q2", "2"));
         assertThat(topology.route("first", "1")).containsExactly("q1");
         assertThat(topology.route("first", "2")).containsExactly("q2");
         assertThat(topology.route("first", "3")).isEmpty();
-        topology.make(bind("third", "q3", ""));
+        topology.assertApplied(bind("third", "q3", ""));
         assertThat(topology.route("first", "3")).containsExactly("q3");
     }
 
     @Test
-    void anAlternateExchangeThatIsNotThereIsPassedOver() {
-        topology.make(exchange("first", "topic", table("alternate-exchange", "none")));
+    void missingAlternateExchangeIsIgnored() {
+        topology.assertApplied(exchange("first", "topic", table("alternate-exchange", "none")));
         assertThat(topology.route("first", "1")).isEmpty();
     }
 
     @Test
     void aConsistentHashSpreadsByWeightAndMovesLittle() {
-        topology.make(exchange("c", "x-consistent-hash"));
-        topology.make(bind("c", "q1", "10"));
-        topology.make(bind("c", "q2", "20"));
-        topology.make(bind("c", "q2", "5"));
+        topology.assertApplied(exchange("c", "x-consistent-hash"));
+        topology.assertApplied(bind("c", "q1", "10"));
+        topology.assertApplied(bind("c", "q2", "20"));
+        topology.assertApplied(bind("c", "q2", "5"));
         Map<String, String> before = spread(3_000);
         assertThat(count(before, "q1")).isBetween(850L, 1_150L);
         assertThat(count(before, "q2")).isBetween(1_850L, 2_150L);
-        topology.make(bind("c", "q3", "30"));
+        topology.assertApplied(bind("c", "q3", "30"));
         Map<String, String> after = spread(3_000);
         assertThat(count(after, "q3")).isBetween(1_350L, 1_650L);
         after.forEach(
@@ -188,12 +188,12 @@ class RoutingTest {
     }
 
     @Test
-    void aConsistentHashMayLookAtAHeaderOrAProperty() {
-        topology.make(exchange("h", "x-consistent-hash", table("hash-header", "customer")));
-        topology.make(exchange("p", "x-consistent-hash", table("hash-property", "message_id")));
+    void consistentHashCanUseAHeaderOrAProperty() {
+        topology.assertApplied(exchange("h", "x-consistent-hash", table("hash-header", "customer")));
+        topology.assertApplied(exchange("p", "x-consistent-hash", table("hash-property", "message_id")));
         for (String exchange : new String[] {"h", "p"}) {
             for (String queue : new String[] {"q1", "q2", "q3"}) {
-                topology.make(bind(exchange, queue, "10"));
+                topology.assertApplied(bind(exchange, queue, "10"));
             }
         }
         List<String> ofOne = topology.route("h", "a", table("customer", 17));
@@ -234,10 +234,10 @@ class RoutingTest {
     }
 
     @Test
-    void headersAreReadOnlyIfAnExchangeLooksAtThem() {
-        topology.make(bind("amq.topic", "q1", "#"));
-        topology.make(bindExchange("amq.topic", "amq.fanout", "#"));
-        topology.make(bind("amq.fanout", "q2", ""));
+    void headersAreDecodedOnlyIfAnExchangeNeedsThem() {
+        topology.assertApplied(bind("amq.topic", "q1", "#"));
+        topology.assertApplied(bindExchange("amq.topic", "amq.fanout", "#"));
+        topology.assertApplied(bind("amq.fanout", "q2", ""));
         List<QueueView> into = new ArrayList<>();
         topology.vhost()
                 .route(
@@ -251,10 +251,10 @@ class RoutingTest {
     }
 
     @Test
-    void routingByKeyToQueuesMakesNoObjects() {
-        topology.make(bind("amq.direct", "q1", "a"));
-        topology.make(bind("amq.fanout", "q1", ""));
-        topology.make(bind("amq.fanout", "q2", ""));
+    void routingByKeyToQueuesDoesNotAllocate() {
+        topology.assertApplied(bind("amq.direct", "q1", "a"));
+        topology.assertApplied(bind("amq.fanout", "q1", ""));
+        topology.assertApplied(bind("amq.fanout", "q2", ""));
         List<QueueView> into = new ArrayList<>(16);
         var vhost = topology.vhost();
         var ways =

@@ -1,14 +1,14 @@
 package io.mainstay.messaging.topology.view;
 
-import static io.mainstay.messaging.topology.Machines.VHOST;
-import static io.mainstay.messaging.topology.Machines.bind;
-import static io.mainstay.messaging.topology.Machines.declare;
+import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
+import static io.mainstay.messaging.topology.TopologyFixture.bind;
+import static io.mainstay.messaging.topology.TopologyFixture.declare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.messaging.api.TopologyChange.Unbind;
 import io.mainstay.messaging.message.FieldTable;
-import io.mainstay.messaging.topology.Machines;
+import io.mainstay.messaging.topology.TopologyFixture;
 
 import org.junit.jupiter.api.Test;
 
@@ -22,18 +22,18 @@ class TopicRoutingTest {
     private static final String[] PATTERN_WORDS = {"a", "b", "", "*", "#", "#"};
     private static final String[] KEY_WORDS = {"a", "b", "c", "", "*", "#"};
 
-    private final Machines topology = new Machines();
+    private final TopologyFixture topology = new TopologyFixture();
 
     private boolean matches(String pattern, String key) {
-        Machines one = new Machines();
-        one.make(declare("q"));
-        one.make(bind("amq.topic", "q", pattern));
+        TopologyFixture one = new TopologyFixture();
+        one.assertApplied(declare("q"));
+        one.assertApplied(bind("amq.topic", "q", pattern));
         return !one.route("amq.topic", key).isEmpty();
     }
 
     /// The examples of AMQP 0-9-1, 3.1.3.3, and what they leave open, as RabbitMQ does it.
     @Test
-    void aStarIsOneWordAndAHashAnyNumber() {
+    void starMatchesOneWordAndHashMatchesAnyNumber() {
         assertThat(matches("*.stock.#", "usd.stock")).isTrue();
         assertThat(matches("*.stock.#", "eur.stock.db")).isTrue();
         assertThat(matches("*.stock.#", "stock.nasdaq")).isFalse();
@@ -49,20 +49,20 @@ class TopicRoutingTest {
     }
 
     @Test
-    void theTrieSaysWhatTheNaiveModelSays() {
+    void trieAgreesWithTheNaiveModel() {
         for (int seed = 0; seed < 40; seed++) {
             Random random = new Random(seed);
-            Machines some = new Machines();
+            TopologyFixture fixture = new TopologyFixture();
             List<String> patterns = new ArrayList<>();
             for (int i = 0; i < 25; i++) {
                 String pattern = words(random, PATTERN_WORDS, 5);
                 patterns.add(pattern);
-                some.make(declare("q" + i));
-                some.make(bind("amq.topic", "q" + i, pattern));
+                fixture.assertApplied(declare("q" + i));
+                fixture.assertApplied(bind("amq.topic", "q" + i, pattern));
             }
-            assertLikeModel(some, patterns, random);
+            assertLikeModel(fixture, patterns, random);
             for (int i = 0; i < 25; i += 2) {
-                some.make(
+                fixture.assertApplied(
                         new Unbind(
                                 VHOST,
                                 "amq.topic",
@@ -72,11 +72,11 @@ class TopicRoutingTest {
                                 FieldTable.EMPTY));
                 patterns.set(i, "nothing matches this");
             }
-            assertLikeModel(some, patterns, random);
+            assertLikeModel(fixture, patterns, random);
         }
     }
 
-    private static void assertLikeModel(Machines some, List<String> patterns, Random random) {
+    private static void assertLikeModel(TopologyFixture fixture, List<String> patterns, Random random) {
         for (int i = 0; i < 200; i++) {
             String key = words(random, KEY_WORDS, 6);
             TreeSet<String> wanted = new TreeSet<>();
@@ -85,15 +85,15 @@ class TopicRoutingTest {
                     wanted.add("q" + p);
                 }
             }
-            assertThat(some.route("amq.topic", key))
+            assertThat(fixture.route("amq.topic", key))
                     .as("key '%s', patterns %s", key, patterns)
                     .containsExactlyElementsOf(wanted);
         }
     }
 
-    private static String words(Random random, String[] from, int most) {
+    private static String words(Random random, String[] from, int max) {
         List<String> words = new ArrayList<>();
-        for (int left = random.nextInt(most + 1); left > 0; left--) {
+        for (int left = random.nextInt(max + 1); left > 0; left--) {
             words.add(from[random.nextInt(from.length)]);
         }
         return String.join(".", words);
@@ -120,20 +120,20 @@ class TopicRoutingTest {
     /// Walked back and forth this would take longer than anybody waits.
     @Test
     void manyHashesCostNoMoreThanWordsTimesNodes() {
-        topology.make(declare("q"));
-        topology.make(bind("amq.topic", "q", "#.a".repeat(1) + ".#.a".repeat(60) + ".b"));
+        topology.assertApplied(declare("q"));
+        topology.assertApplied(bind("amq.topic", "q", "#.a".repeat(1) + ".#.a".repeat(60) + ".b"));
         assertThat(topology.route("amq.topic", "a" + ".a".repeat(126))).isEmpty();
         assertThat(topology.route("amq.topic", "a" + ".a".repeat(120) + ".b")).containsExactly("q");
     }
 
     @Test
     void aTrieWithoutBindingsIsEmptyAgain() {
-        topology.make(declare("q"));
+        topology.assertApplied(declare("q"));
         for (String pattern : List.of("a.b.c", "a.*", "#.x", "")) {
-            topology.make(bind("amq.topic", "q", pattern));
+            topology.assertApplied(bind("amq.topic", "q", pattern));
         }
         for (String pattern : List.of("a.b.c", "a.*", "#.x", "")) {
-            topology.make(new Unbind(VHOST, "amq.topic", "q", false, pattern, FieldTable.EMPTY));
+            topology.assertApplied(new Unbind(VHOST, "amq.topic", "q", false, pattern, FieldTable.EMPTY));
         }
         assertThat(topology.route("amq.topic", "a.b.c")).isEmpty();
         assertThat(topology.vhost().bindings()).isEmpty();

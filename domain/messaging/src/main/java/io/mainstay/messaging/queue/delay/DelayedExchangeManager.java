@@ -1,0 +1,107 @@
+package io.mainstay.messaging.queue.delay;
+
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.state.DelayedExchangeState;
+import io.mainstay.messaging.queue.state.QueueMachine;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The delayed exchanges of one data group at their leader. Apply thread only.
+public final class DelayedExchangeManager {
+
+    private final QueueMachine machine;
+    private final DelayedExchangeContext context;
+    private final Map<Long, LeaderDelayedExchange> exchanges = new HashMap<>();
+    private final Set<LeaderDelayedExchange> dirty = new LinkedHashSet<>();
+    private long nextDueMs = Long.MAX_VALUE;
+
+    public DelayedExchangeManager(QueueMachine machine, DelayedExchangeContext context) {
+        this.machine = machine;
+        this.context = context;
+    }
+
+    void markDirty(LeaderDelayedExchange exchange) {
+        dirty.add(exchange);
+    }
+
+    /// A delayed exchange exists; the log hears of it before anybody can publish to it.
+    public void add(QueueView view) {
+        if (exchanges.containsKey(view.id())) {
+            return;
+        }
+        LeaderDelayedExchange exchange = new LeaderDelayedExchange(context, this, view);
+        exchanges.put(view.id(), exchange);
+        DelayedExchangeState state = machine.delayedExchange(view.id());
+        if (state == null) {
+            context.proposeControl(new QueueCommand.OpenDelayed(view.id()), outcome -> {});
+        } else {
+            exchange.onTakenOver(state);
+            dirty.add(exchange);
+        }
+    }
+
+    /// Asks the log to delete what no exchange stands for: the node stopped between its deletion in the topology and here.
+    public void deleteOrphans() {
+        for (DelayedExchangeState state : machine.delayedExchanges()) {
+            if (!exchanges.containsKey(state.id())) {
+                context.proposeControl(new QueueCommand.Delete(state.id()), outcome -> {});
+            }
+        }
+    }
+
+    public void remove(long id) {
+        LeaderDelayedExchange exchange = exchanges.remove(id);
+        if (exchange != null) {
+            exchange.close();
+            dirty.remove(exchange);
+            context.removeStats(id);
+        }
+    }
+
+    /// This node leads the group no more.
+    public void onLeadershipLost() {
+        exchanges.values().forEach(LeaderDelayedExchange::close);
+        exchanges.clear();
+        dirty.clear();
+        nextDueMs = Long.MAX_VALUE;
+    }
+
+    /// The log went on.
+    public void onApplied(Collection<DelayedExchangeState> changed) {
+        for (DelayedExchangeState state : changed) {
+            LeaderDelayedExchange exchange = exchanges.get(state.id());
+            if (exchange != null) {
+                exchange.onOpened(state);
+                dirty.add(exchange);
+            }
+        }
+    }
+
+    /// A turn. Returns when the next message is due.
+    public long routeDue(long nowMs) {
+        if (dirty.isEmpty() && nowMs < nextDueMs) {
+            return nextDueMs;
+        }
+        for (LeaderDelayedExchange exchange : exchanges.values()) {
+            if (exchange.nextDueMs() <= nowMs) {
+                dirty.add(exchange);
+            }
+        }
+        for (LeaderDelayedExchange exchange : List.copyOf(dirty)) {
+            dirty.remove(exchange);
+            context.runGuarded(exchange::routeDue);
+            context.reportStats(exchange.view(), exchange.stats());
+        }
+        nextDueMs = Long.MAX_VALUE;
+        for (LeaderDelayedExchange exchange : exchanges.values()) {
+            nextDueMs = Math.min(nextDueMs, exchange.nextDueMs());
+        }
+        return nextDueMs;
+    }
+}

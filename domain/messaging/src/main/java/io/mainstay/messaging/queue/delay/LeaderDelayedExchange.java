@@ -1,0 +1,359 @@
+package io.mainstay.messaging.queue.delay;
+
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.api.QueueStats;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.message.DeathHeaders;
+import io.mainstay.messaging.message.DelayHeader;
+import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.FieldTableException;
+import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommandCodec;
+import io.mainstay.messaging.queue.ingress.RepublishedMessage;
+import io.mainstay.messaging.queue.state.DelayedExchangeState;
+import io.mainstay.messaging.queue.state.DelayedMessage;
+
+import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.LongHashSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// A delayed exchange at its leader: routes what is due, by the bindings of that moment. A message is settled when all queues have it, so a crash in
+/// between makes it come twice rather than never. Apply thread only.
+final class LeaderDelayedExchange {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderDelayedExchange.class);
+
+    /// What is read and routed in one go: at least one message, whatever its size.
+    private static final int BATCH_MESSAGES = 1_024;
+
+    private static final long BATCH_BYTES = 1 << 20;
+
+    /// What could not be published or logged is tried again after so long.
+    private static final long RETRY_BACKOFF_MS = 100;
+
+    private final DelayedExchangeContext context;
+    private final DelayedExchangeManager manager;
+    private final QueueSession session;
+    private final QueueView view;
+    private @Nullable DelayedExchangeState state;
+    private long duplicatesBaseline;
+
+    /// Size by address of what is being read, routed or settled.
+    private final Long2LongHashMap inFlight = new Long2LongHashMap(-1);
+
+    private long inFlightBytes;
+
+    /// Addresses of what cannot be read.
+    private final LongHashSet unreadable = new LongHashSet();
+
+    private boolean reading;
+    private boolean settling;
+    private boolean closed;
+    private long[] routedKeys = new long[64];
+    private int routedKeyCount;
+    private long nextDueMs = Long.MAX_VALUE;
+
+    private record ReadRequest(DelayedMessage message, long[] chunks) {}
+
+    /// @param bytes `null` if it cannot be read
+    private record Loaded(DelayedMessage message, @Nullable ByteBuffer bytes) {}
+
+    LeaderDelayedExchange(DelayedExchangeContext context, DelayedExchangeManager manager, QueueView view) {
+        this.context = context;
+        this.manager = manager;
+        this.session = context.openPublishSession();
+        this.view = view;
+    }
+
+    QueueView view() {
+        return view;
+    }
+
+    /// What waits is known from now on.
+    void onOpened(DelayedExchangeState opened) {
+        state = opened;
+    }
+
+    /// What waits was there before this node led it: none of it counts in [#stats].
+    void onTakenOver(DelayedExchangeState existing) {
+        duplicatesBaseline = existing.duplicates();
+        onOpened(existing);
+    }
+
+    /// The exchange is gone, or nobody leads it.
+    void close() {
+        closed = true;
+        state = null;
+    }
+
+    QueueStats stats() {
+        DelayedExchangeState waiting = state;
+        return waiting == null
+                ? QueueStats.NONE
+                : new QueueStats(
+                        waiting.messages(),
+                        0,
+                        waiting.bytes(),
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        waiting.duplicates() - duplicatesBaseline);
+    }
+
+    /// Sends off what is due, and settles what has arrived.
+    void routeDue() {
+        DelayedExchangeState waiting = state;
+        if (waiting == null) {
+            return;
+        }
+        nextDueMs = Long.MAX_VALUE;
+        boolean more = true;
+        while (more
+                && !reading
+                && inFlight.size() <= BATCH_MESSAGES
+                && inFlightBytes <= BATCH_BYTES) {
+            List<ReadRequest> batch = nextDueBatch(waiting);
+            more = !batch.isEmpty();
+            if (more) {
+                loadAndRoute(batch);
+            }
+        }
+        proposeSettle();
+    }
+
+    /// When there is something to do that nothing else calls for.
+    long nextDueMs() {
+        return nextDueMs;
+    }
+
+    /// The next ones that are due; notes when the one behind them is.
+    private List<ReadRequest> nextDueBatch(DelayedExchangeState waiting) {
+        long now = context.nowMs();
+        List<ReadRequest> batch = new ArrayList<>();
+        // In an array, for the lambda.
+        long[] bytes = {0};
+        waiting.forEach(
+                message -> {
+                    if (inFlight.containsKey(message.address())
+                            || unreadable.contains(message.address())) {
+                        return true;
+                    }
+                    if (message.dueMs() > now) {
+                        nextDueMs = message.dueMs();
+                        return false;
+                    }
+                    bytes[0] += size(message);
+                    if (!batch.isEmpty() && bytes[0] > BATCH_BYTES) {
+                        return false;
+                    }
+                    batch.add(new ReadRequest(message, context.messageLoader().chunksOf(message.entry())));
+                    return batch.size() < BATCH_MESSAGES;
+                });
+        return batch;
+    }
+
+    private static int size(DelayedMessage message) {
+        return Math.max(message.bytes(), message.bodyBytes());
+    }
+
+    private void loadAndRoute(List<ReadRequest> batch) {
+        List<Loaded> cached = new ArrayList<>(batch.size());
+        for (ReadRequest item : batch) {
+            inFlight.put(item.message.address(), size(item.message));
+            inFlightBytes += size(item.message);
+            ByteBuffer bytes = context.messageLoader().cached(item.message.entry());
+            if (bytes != null) {
+                cached.add(new Loaded(item.message, bytes));
+            }
+        }
+        if (cached.size() == batch.size()) {
+            route(cached);
+        } else {
+            reading = true;
+            context.messageLoader().executeRead(() -> load(batch));
+        }
+    }
+
+    /// Reader thread. In the order of addresses, so that messages that were published together are read together; they are routed in the order of `batch`.
+    private void load(List<ReadRequest> batch) {
+        Integer[] order = new Integer[batch.size()];
+        Arrays.setAll(order, i -> i);
+        Arrays.sort(order, Comparator.comparingLong(i -> batch.get(i).message.address()));
+        Loaded[] loaded = new Loaded[batch.size()];
+        for (int i : order) {
+            ReadRequest item = batch.get(i);
+            ByteBuffer bytes = null;
+            try {
+                bytes = context.messageLoader().load(item.message.entry(), item.chunks);
+            } catch (IOException | RuntimeException e) {
+                LOG.error(
+                        "exchange '{}' in vhost '{}': a delayed message cannot be read and is put aside; it waits until the node is started again. Run"
+                                + " 'mainstay journal verify': {}",
+                        view.name(),
+                        view.vhost(),
+                        e.toString());
+            }
+            loaded[i] = new Loaded(item.message, bytes);
+        }
+        context.submit(
+                () -> {
+                    reading = false;
+                    if (!closed) {
+                        route(List.of(loaded));
+                        manager.markDirty(this);
+                    }
+                });
+    }
+
+    private void route(List<Loaded> batch) {
+        for (Loaded item : batch) {
+            if (item.bytes == null) {
+                unreadable.add(item.message.address());
+                removeInFlight(item.message.address());
+            } else {
+                route(item.message, new StoredMessage(item.bytes));
+            }
+        }
+        session.flush();
+    }
+
+    private void route(DelayedMessage message, StoredMessage stored) {
+        MessageProperties properties = properties(stored);
+        FieldTable headers = DelayHeader.negated(properties.headers());
+        Set<QueueView> targets = targets(stored, headers);
+        if (targets.isEmpty()) {
+            markRouted(message);
+            return;
+        }
+        MessageProperties after = properties.withHeaders(headers);
+        session.publish(
+                new RepublishedMessage(
+                        stored.exchange(),
+                        stored.routingKey(),
+                        after.stored(),
+                        stored.body(),
+                        ttlMs(after),
+                        Math.max(0, after.priority()),
+                        after.persistent(),
+                        0),
+                List.copyOf(targets),
+                (sequence, outcome) -> onPublished(message, outcome),
+                0);
+    }
+
+    private Set<QueueView> targets(StoredMessage message, FieldTable headers) {
+        Set<QueueView> targets = new LinkedHashSet<>();
+        VhostView vhost = context.topology().vhost(view.vhost());
+        ExchangeView exchange = vhost == null ? null : vhost.exchange(view.name());
+        if (vhost != null && exchange != null) {
+            List<String> keys = new ArrayList<>(List.of(message.routingKey()));
+            keys.addAll(DeathHeaders.extraRoutingKeys(headers, "CC"));
+            keys.addAll(DeathHeaders.extraRoutingKeys(headers, "BCC"));
+            vhost.route(exchange, keys, () -> headers, targets);
+        }
+        return targets;
+    }
+
+    private static MessageProperties properties(StoredMessage message) {
+        try {
+            return MessageProperties.ofStored(message.storedProperties());
+        } catch (FieldTableException e) {
+            // Checked when it was published.
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /// Its time to live begins now.
+    private static long ttlMs(MessageProperties properties) {
+        String expiration = properties.expiration();
+        // Checked when it was published.
+        return expiration == null ? -1 : Long.parseLong(expiration);
+    }
+
+    private void onPublished(DelayedMessage message, PublishOutcome outcome) {
+        if (closed) {
+            return;
+        }
+        if (outcome == PublishOutcome.FAILED) {
+            context.runAt(
+                    context.nowMs() + RETRY_BACKOFF_MS,
+                    () -> {
+                        removeInFlight(message.address());
+                        manager.markDirty(this);
+                    });
+        } else {
+            // A full queue that refuses has had its chance; the others have it.
+            markRouted(message);
+        }
+    }
+
+    private void markRouted(DelayedMessage message) {
+        if (routedKeyCount == routedKeys.length) {
+            routedKeys = Arrays.copyOf(routedKeys, routedKeyCount * 2);
+        }
+        routedKeys[routedKeyCount++] = message.dueMs();
+        routedKeys[routedKeyCount++] = message.address();
+        manager.markDirty(this);
+    }
+
+    /// Nothing is asked of the log while an earlier one is under way, so what arrives meanwhile goes together.
+    private void proposeSettle() {
+        if (settling || routedKeyCount == 0) {
+            return;
+        }
+        settling = true;
+        int size = Math.min(routedKeyCount, QueueCommandCodec.MAX_LONGS & ~1);
+        long[] keys = Arrays.copyOf(routedKeys, size);
+        System.arraycopy(routedKeys, size, routedKeys, 0, routedKeyCount - size);
+        routedKeyCount -= size;
+        context.proposeControl(
+                new QueueCommand.SettleDelayed(view.id(), keys),
+                outcome -> context.submit(() -> onSettled(keys, outcome)));
+    }
+
+    private void onSettled(long[] keys, ProposalOutcome outcome) {
+        if (closed) {
+            return;
+        }
+        if (outcome instanceof ProposalOutcome.Applied) {
+            settling = false;
+            for (int i = 1; i < keys.length; i += 2) {
+                removeInFlight(keys[i]);
+            }
+            manager.markDirty(this);
+        } else {
+            // Nothing is lost by settling twice.
+            context.runAt(
+                    context.nowMs() + RETRY_BACKOFF_MS,
+                    () ->
+                            context.proposeControl(
+                                    new QueueCommand.SettleDelayed(view.id(), keys),
+                                    retryOutcome -> context.submit(() -> onSettled(keys, retryOutcome))));
+        }
+    }
+
+    private void removeInFlight(long address) {
+        long size = inFlight.remove(address);
+        inFlightBytes -= Math.max(0, size);
+    }
+}

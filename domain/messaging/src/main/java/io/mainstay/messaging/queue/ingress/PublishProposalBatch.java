@@ -1,0 +1,118 @@
+package io.mainstay.messaging.queue.ingress;
+
+import io.mainstay.kernel.group.Durability;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.Proposal;
+import io.mainstay.messaging.api.QueueSession.PublishListener;
+import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.queue.command.QueueCommandCodec;
+import io.mainstay.messaging.queue.state.PublishReply;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+
+/// Messages of any connections that enter a group's log together, and who is told what became of each.
+final class PublishProposalBatch implements Proposal.Completion {
+
+    /// Messages of a batch where little is going on.
+    private static final int INITIAL_CAPACITY = 2;
+
+    private final ProposalBufferPool buffers;
+    private final Runnable whenDone;
+
+    /// Holds the proposal.
+    private ByteBuffer buffer;
+
+    final Proposal proposal;
+
+    /// The highest id among the queues of its messages.
+    long newestQueue;
+
+    private final List<PublishSink> sinks = new ArrayList<>(INITIAL_CAPACITY);
+    private final List<PublishListener> listeners = new ArrayList<>(INITIAL_CAPACITY);
+    private long[] sequences = new long[INITIAL_CAPACITY];
+    private int[] bytes = new int[INITIAL_CAPACITY];
+
+    PublishProposalBatch(int expectedBytes, ProposalBufferPool buffers, Runnable whenDone) {
+        this.buffers = buffers;
+        this.whenDone = whenDone;
+        this.buffer = buffers.acquire(expectedBytes);
+        this.proposal = new Proposal(Durability.LEADER_MEMORY, this, buffer);
+    }
+
+    /// Adds a command of `bytes`, which fit the [#proposal], and returns where it is to be written at once.
+    ByteBuffer begin(int bytes) {
+        if (!proposal.hasCapacity(bytes)) {
+            ByteBuffer larger = buffers.acquire(Proposal.MAX_BYTES);
+            proposal.moveTo(larger);
+            buffers.release(buffer);
+            buffer = larger;
+        }
+        return proposal.addInPlace(MachineId.QUEUES, QueueCommandCodec.VERSION, bytes);
+    }
+
+    /// The message was written into the proposal. What is content with memory waits with the others of its batch.
+    void add(
+            PublishSink sink,
+            PublishListener listener,
+            long sequence,
+            int messageBytes,
+            Durability durability) {
+        if (durability != Durability.LEADER_MEMORY) {
+            proposal.durability(durability);
+        }
+        int index = sinks.size();
+        if (index == sequences.length) {
+            sequences = Arrays.copyOf(sequences, index * 2);
+            bytes = Arrays.copyOf(bytes, index * 2);
+        }
+        sequences[index] = sequence;
+        bytes[index] = messageBytes;
+        sinks.add(sink);
+        listeners.add(listener);
+    }
+
+    @Override
+    public void onComplete(ProposalOutcome outcome) {
+        @Nullable List<Object> replies =
+                outcome instanceof ProposalOutcome.Applied applied ? applied.replies() : null;
+        for (int from = 0; from < sinks.size(); ) {
+            PublishSink sink = sinks.get(from);
+            int to = from + 1;
+            while (to < sinks.size() && sinks.get(to) == sink) {
+                to++;
+            }
+            int first = from;
+            int end = to;
+            try {
+                sink.executor().execute(() -> notifySink(sink, first, end, replies));
+            } catch (RejectedExecutionException e) {
+                // Its event loop has ended, and the connection with it: nobody waits.
+            }
+            from = to;
+        }
+        if (replies != null) {
+            // What was not applied may still lie with the engine.
+            buffers.release(buffer);
+        }
+        whenDone.run();
+    }
+
+    private void notifySink(PublishSink sink, int from, int to, @Nullable List<Object> replies) {
+        for (int i = from; i < to; i++) {
+            PublishOutcome outcome =
+                    replies == null
+                            ? PublishOutcome.FAILED
+                            : replies.get(i) == PublishReply.REJECTED
+                                    ? PublishOutcome.REJECTED
+                                    : PublishOutcome.CONFIRMED;
+            sink.onPublishCompleted(listeners.get(i), sequences[i], bytes[i], outcome);
+        }
+    }
+}

@@ -1,0 +1,247 @@
+package io.mainstay.messaging.queue.leader;
+
+import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.MessageSpan;
+import io.mainstay.messaging.api.MessageSpan.Outcome;
+import io.mainstay.messaging.api.MessageSpanFactory;
+import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.message.DeadLetterReason;
+import io.mainstay.messaging.message.DeathHeaders;
+import io.mainstay.messaging.message.DelayHeader;
+import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.FieldTableException;
+import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.messaging.queue.ingress.RepublishedMessage;
+import io.mainstay.messaging.queue.state.QueueEntry;
+import io.mainstay.messaging.queue.state.RejectedMessage;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The messages of a queue that die: each is published to the dead letter exchange, and settled in its queue only when that is durable. So a crash in
+/// between makes a second dead letter rather than none. Apply thread only.
+final class DeadLetterPublisher {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterPublisher.class);
+
+    /// Dying messages at a time; what expires, or is too much, waits in its queue as long, and of what was rejected no more letters are on their way.
+    private static final int MAX_PENDING = 1_024;
+
+    /// Refused messages that wait: their publishers know that they were refused, so what comes beyond is gone.
+    private static final int MAX_REJECTED = 65_536;
+
+    private final QueueDispatcher dispatcher;
+    private final LeaderQueue queue;
+    private final ArrayDeque<PendingDeadLetter> waiting = new ArrayDeque<>();
+    private int inFlight;
+    private boolean loading;
+
+    /// @param refused the message, if the queue did not take it: then it has no sequence
+    private record PendingDeadLetter(long sequence, DeadLetterReason reason, @Nullable RejectedMessage rejected) {}
+
+    DeadLetterPublisher(QueueDispatcher dispatcher, LeaderQueue queue) {
+        this.dispatcher = dispatcher;
+        this.queue = queue;
+    }
+
+    boolean isFull() {
+        return waiting.size() + inFlight >= MAX_PENDING;
+    }
+
+    void add(long sequence, DeadLetterReason reason) {
+        waiting.add(new PendingDeadLetter(sequence, reason, null));
+        drain();
+    }
+
+    /// The queue is full and did not take it.
+    void add(RejectedMessage message) {
+        if (waiting.size() < MAX_REJECTED) {
+            waiting.add(new PendingDeadLetter(ReadyMessages.NONE, DeadLetterReason.MAX_LENGTH, message));
+            drain();
+        }
+    }
+
+    private void drain() {
+        if (queue.isClosed()) {
+            waiting.clear();
+            return;
+        }
+        while (!loading && !waiting.isEmpty() && inFlight < MAX_PENDING) {
+            PendingDeadLetter next = waiting.peek();
+            RejectedMessage rejected = next.rejected;
+            QueueEntry entry = rejected == null ? queue.entry(next.sequence) : rejected.entry();
+            ByteBuffer bytes = dispatcher.messageLoader().cached(entry);
+            if (bytes == null) {
+                loading = true;
+                long[] chunks =
+                        rejected == null ? dispatcher.messageLoader().chunksOf(entry) : rejected.chunks();
+                dispatcher.messageLoader().executeRead(() -> load(next, entry, chunks));
+                return;
+            }
+            waiting.remove();
+            publish(next, new StoredMessage(bytes));
+        }
+    }
+
+    /// Reader thread.
+    private void load(PendingDeadLetter next, QueueEntry entry, long[] chunks) {
+        try {
+            ByteBuffer bytes = dispatcher.messageLoader().load(entry, chunks);
+            dispatcher.submit(() -> onLoaded(next, bytes), queue);
+        } catch (IOException | RuntimeException e) {
+            LOG.error(
+                    "queue '{}' in vhost '{}': dead message {} cannot be read and stays in its queue until that is purged or deleted: {}",
+                    queue.view.name(),
+                    queue.view.vhost(),
+                    next.sequence,
+                    e.toString());
+            dispatcher.submit(
+                    () -> {
+                        waiting.remove(next);
+                        loading = false;
+                        if (next.rejected == null) {
+                            queue.markUnreadable(next.sequence);
+                        }
+                        drain();
+                    },
+                    queue);
+        }
+    }
+
+    private void onLoaded(PendingDeadLetter next, ByteBuffer bytes) {
+        loading = false;
+        if (waiting.peek() == next) {
+            waiting.remove();
+            publish(next, new StoredMessage(bytes));
+        }
+        drain();
+    }
+
+    private void publish(PendingDeadLetter item, StoredMessage message) {
+        inFlight++;
+        Set<QueueView> targets = new LinkedHashSet<>();
+        RepublishedMessage deadLetter = buildDeadLetter(item, message, targets);
+        MessageSpanFactory traces = dispatcher.traces();
+        MessageSpan span =
+                traces == null ? null : traces.startDeadLetter(queue.view, message, item.reason.headerValue());
+        if (span != null) {
+            span.recordQueueCount(targets.size());
+        }
+        if (targets.isEmpty()) {
+            endSpan(span, Outcome.DROPPED);
+            onDeadLettered(item);
+            return;
+        }
+        dispatcher.publish(
+                deadLetter,
+                List.copyOf(targets),
+                (sequence, outcome) -> {
+                    if (outcome == PublishOutcome.FAILED) {
+                        if (span != null) {
+                            span.fail("UNCONFIRMED", "it may have got lost and is tried again");
+                        }
+                        inFlight--;
+                        dispatcher.retryLater(
+                                () -> {
+                                    waiting.addFirst(item);
+                                    drain();
+                                },
+                                queue);
+                    } else {
+                        // Where the next queue is full it is gone, as in RabbitMQ.
+                        endSpan(
+                                span,
+                                outcome == PublishOutcome.CONFIRMED
+                                        ? Outcome.DEAD_LETTERED
+                                        : Outcome.DROPPED);
+                        onDeadLettered(item);
+                        drain();
+                    }
+                });
+    }
+
+    private static void endSpan(@Nullable MessageSpan span, Outcome outcome) {
+        if (span != null) {
+            span.end(outcome);
+        }
+    }
+
+    private void onDeadLettered(PendingDeadLetter item) {
+        inFlight--;
+        if (item.rejected == null) {
+            queue.onDeadLettered(item.sequence);
+        }
+        dispatcher.markDirty(queue);
+    }
+
+    private RepublishedMessage buildDeadLetter(PendingDeadLetter item, StoredMessage message, Set<QueueView> targets) {
+        MessageProperties properties = properties(message);
+        FieldTable headers = properties.headers();
+        List<String> keys = new ArrayList<>();
+        keys.add(message.routingKey());
+        keys.addAll(DeathHeaders.extraRoutingKeys(headers, "CC"));
+        String expiration = properties.expiration();
+        FieldTable deathHeaders =
+                DeathHeaders.withDeath(
+                        headers,
+                        new DeathHeaders.Death(
+                                queue.view.name(),
+                                item.reason,
+                                message.exchange(),
+                                keys,
+                                expiration == null ? "" : expiration,
+                                dispatcher.nowMs()));
+        String overrideKey = queue.view.settings().deadLetterRoutingKey();
+        if (overrideKey != null) {
+            keys = List.of(overrideKey);
+            deathHeaders = deathHeaders.without("CC").without("BCC");
+        } else {
+            keys.addAll(DeathHeaders.extraRoutingKeys(headers, "BCC"));
+        }
+        String exchange = queue.view.settings().deadLetterExchange();
+        route(exchange == null ? "" : exchange, keys, deathHeaders, targets);
+        if (item.reason != DeadLetterReason.REJECTED) {
+            FieldTable history = deathHeaders;
+            targets.removeIf(target -> DeathHeaders.isCycle(history, target.name()));
+        }
+        MessageProperties after = properties.withHeaders(deathHeaders).withoutExpiration();
+        return new RepublishedMessage(
+                exchange == null ? "" : exchange,
+                keys.getFirst(),
+                after.stored(),
+                message.body(),
+                -1,
+                Math.max(0, after.priority()),
+                after.persistent(),
+                DelayHeader.delayMs(deathHeaders));
+    }
+
+    private void route(String name, List<String> keys, FieldTable headers, Set<QueueView> targets) {
+        VhostView vhost = dispatcher.topology().vhost(queue.view.vhost());
+        ExchangeView exchange = vhost == null ? null : vhost.exchange(name);
+        if (vhost != null && exchange != null) {
+            vhost.route(exchange, keys, () -> headers, targets);
+        }
+    }
+
+    private static MessageProperties properties(StoredMessage message) {
+        try {
+            return MessageProperties.ofStored(message.storedProperties());
+        } catch (FieldTableException e) {
+            // Checked when it was published.
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,249 @@
+package io.mainstay.messaging.queue.leader;
+
+import io.mainstay.kernel.group.Durability;
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.QueueConsumer;
+import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
+import io.mainstay.messaging.api.QueueSession.CountOutcome;
+import io.mainstay.messaging.api.QueueSession.GetOutcome;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
+import io.mainstay.messaging.api.QueueStats;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
+import io.mainstay.messaging.queue.ingress.QueueIngress;
+import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+
+/// [LeaderSession] for a raft group of this node: what is asked runs in turns of the group's [Dispatcher].
+public final class LocalQueueSession implements LeaderSession {
+
+    private final QueueIngress ingress;
+    private final QueueDispatcher dispatcher;
+    private final Executor executor;
+    private final SessionOutbox outbox;
+    private final BasicGetOwner getOwner;
+
+    /// @param ingress of the same raft group
+    /// @param executor the connection's event loop
+    public LocalQueueSession(QueueIngress ingress, QueueDispatcher dispatcher, Executor executor) {
+        this(ingress, dispatcher, executor, false);
+    }
+
+    private LocalQueueSession(QueueIngress ingress, QueueDispatcher dispatcher, Executor executor, boolean exactSettlements) {
+        this.ingress = ingress;
+        this.dispatcher = dispatcher;
+        this.executor = executor;
+        this.outbox = new SessionOutbox(executor, exactSettlements);
+        this.getOwner = new BasicGetOwner(outbox);
+    }
+
+    /// For a session that outlives this leader, and settles nothing but what its client was given.
+    public static LocalQueueSession resumable(QueueIngress ingress, QueueDispatcher dispatcher, Executor executor) {
+        return new LocalQueueSession(ingress, dispatcher, executor, true);
+    }
+
+    @Override
+    public QueueConsumer consume(QueueView queue, ConsumerSpec spec, DeliveryListener listener) {
+        ConsumerHandle handle = new ConsumerHandle(dispatcher, queue, spec, listener, outbox, null);
+        handle.start();
+        return handle;
+    }
+
+    // --- going on --------------------------------------------------------------------------------
+
+    /// As [#consume], of one that was subscribed before. What it has in hand stays there, as far as nobody else was given it.
+    public QueueConsumer resume(
+            QueueView queue, ConsumerSpec spec, DeliveryListener listener, ResumeState resumeState) {
+        ConsumerHandle handle =
+                new ConsumerHandle(dispatcher, queue, spec, listener, outbox, resumeState);
+        handle.start();
+        return handle;
+    }
+
+    /// These were taken one by one, at whichever leader, and are not settled.
+    ///
+    /// @param ranges first and last sequence of each
+    /// @param before an earlier session of this node that may have them in hand, or `null`
+    public void restoreUnacked(QueueView queue, long[] ranges, @Nullable LocalQueueSession previous) {
+        BasicGetOwner previousOwner = previous == null ? null : previous.getOwner;
+        dispatcher.requestResume(
+                () -> {
+                    AbstractLeaderQueue target = dispatcher.markAndGet(queue.id());
+                    if (target != null && !outbox.isClosed()) {
+                        target.restoreUnacked(getOwner, ranges, previousOwner);
+                    }
+                },
+                () -> {});
+    }
+
+    /// The place of a consumer that this session has: of a reader of a stream the offset that it began with, of others when they came. For the next leader.
+    public static long resumePoint(QueueConsumer consumer) {
+        return ((ConsumerHandle) consumer).resumePoint();
+    }
+
+    @Override
+    public boolean awaitsPendingPublishes() {
+        return true;
+    }
+
+    @Override
+    public void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done) {
+        request(
+                queue,
+                target -> target.get(getOwner, autoAck, done),
+                rejection -> done.accept(new GetOutcome.Failed(rejection.reason(), rejection.message())));
+    }
+
+    @Override
+    public void settleGot(QueueView queue, long[] sequences, Settlement settlement) {
+        dispatcher.submit(
+                () -> {
+                    AbstractLeaderQueue target = dispatcher.markAndGet(queue.id());
+                    if (target != null) {
+                        for (long sequence : sequences) {
+                            target.settle(getOwner, sequence, settlement);
+                        }
+                    }
+                });
+    }
+
+    @Override
+    public void peek(
+            QueueView queue,
+            int max,
+            long maxBytes,
+            Consumer<List<Delivery>> done,
+            Consumer<Rejected> failed) {
+        request(
+                queue,
+                target -> new QueuePeek(dispatcher, target, outbox, done).start(max, maxBytes),
+                rejection -> onRejected(rejection, () -> done.accept(List.of()), failed));
+    }
+
+    @Override
+    public void purge(QueueView queue, Consumer<CountOutcome> done) {
+        request(
+                queue,
+                target -> {
+                    CountOutcome outcome = target.purge();
+                    outbox.add(() -> done.accept(outcome));
+                },
+                rejection ->
+                        done.accept(new CountOutcome.Rejected(rejection.reason(), rejection.message())));
+    }
+
+    @Override
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
+        request(
+                queue,
+                target -> {
+                    target.markUsed();
+                    QueueStats stats = target.stats();
+                    outbox.add(() -> done.accept(stats));
+                },
+                rejection -> onRejected(rejection, () -> done.accept(QueueStats.NONE), failed));
+    }
+
+    private static void onRejected(Rejected rejection, Runnable onNotFound, Consumer<Rejected> failed) {
+        if (rejection.reason() == Reason.NOT_FOUND) {
+            onNotFound.run();
+        } else {
+            failed.accept(rejection);
+        }
+    }
+
+    @Override
+    public void checkDelete(
+            QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
+        request(
+                queue,
+                target -> {
+                    String problem = target.deleteBlocker(ifUnused, ifEmpty);
+                    CountOutcome outcome =
+                            problem.isEmpty()
+                                    ? new CountOutcome.Done(target.stats().ready())
+                                    : new CountOutcome.Rejected(
+                                            Reason.PRECONDITION_FAILED,
+                                            target.displayName() + " " + problem);
+                    outbox.add(() -> done.accept(outcome));
+                },
+                rejection ->
+                        done.accept(new CountOutcome.Rejected(rejection.reason(), rejection.message())));
+    }
+
+    @Override
+    public void commit(
+            List<TargetedMessage> messages,
+            List<PendingSettlement> settles,
+            Durability durability,
+            Consumer<CommitResult> done) {
+        commit(messages, settles, durability, null, done);
+    }
+
+    /// As above, of a transaction that is sent again until it is answered.
+    public void commit(
+            List<TargetedMessage> messages,
+            List<PendingSettlement> settles,
+            Durability durability,
+            @Nullable Numbered numbered,
+            Consumer<CommitResult> done) {
+        new QueueCommitStep(dispatcher, ingress, getOwner, messages, settles, durability, numbered, done)
+                .start();
+    }
+
+    /// Runs `work` on the dispatcher, or `refused` on the event loop if there is no such queue any more, or nobody leads it.
+    private void request(QueueView queue, Consumer<AbstractLeaderQueue> work, Consumer<Rejected> rejection) {
+        dispatcher.request(
+                () -> {
+                    if (outbox.isClosed()) {
+                        return;
+                    }
+                    AbstractLeaderQueue target = dispatcher.markAndGet(queue.id());
+                    if (target == null) {
+                        outbox.add(() -> rejection.accept(QueueRejections.notFound(queue)));
+                    } else {
+                        work.accept(target);
+                    }
+                    dispatcher.markForFlush(outbox);
+                },
+                () -> execute(() -> rejection.accept(dispatcher.inaccessibleRejection(queue))));
+    }
+
+    private void execute(Runnable event) {
+        try {
+            executor.execute(event);
+        } catch (RejectedExecutionException e) {
+            // The event loop has ended, and its connections with it.
+        }
+    }
+
+    /// Ends the session, whose client goes on elsewhere: what it asked and has no answer yet is not done.
+    public void abandon() {
+        outbox.close();
+        close(() -> {});
+    }
+
+    @Override
+    public void close(Runnable done) {
+        CompletionCountdown countdown = new CompletionCountdown(done);
+        dispatcher.requestTeardown(
+                () -> {
+                    dispatcher.closeSession(outbox, countdown);
+                    countdown.countDown();
+                },
+                () -> {
+                    outbox.close();
+                    countdown.countDown();
+                });
+    }
+}

@@ -1,0 +1,220 @@
+package io.mainstay.messaging.queue.leader;
+
+import io.mainstay.kernel.group.Durability;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.Proposal;
+import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
+import io.mainstay.messaging.queue.command.QueueCommandCodec;
+import io.mainstay.messaging.queue.ingress.QueueIngress;
+import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/// The step of a transaction in one raft group that is too large for one entry of the log: its commands are held there, a proposal after the other, and a last command
+/// makes all of them happen. If it does not come they are dropped, and nobody has seen them. Apply thread only.
+final class MultiEntryCommit {
+
+    /// Proposals under way at a time, so that a large transaction takes little memory and leaves room for others.
+    private static final int MAX_IN_FLIGHT = 2;
+
+    private final QueueDispatcher dispatcher;
+    private final QueueIngress ingress;
+    private final Durability durability;
+    private final @Nullable Numbered numbered;
+    private final long process;
+    private final long transaction;
+    private final Iterator<TargetedMessage> messages;
+    private final Iterator<QueueCommand> commands;
+    private final Consumer<CommitResult> done;
+    private final Runnable onUnknown;
+    private final AtomicBoolean completed = new AtomicBoolean();
+
+    /// What is to go next and found no room in the proposal before.
+    private @Nullable TargetedMessage message;
+
+    private @Nullable QueueCommand command;
+
+    /// The body of [#message] that is not proposed yet, if it goes in pieces.
+    private @Nullable ByteBuffer body;
+
+    private long upload;
+    private int chunks;
+    private int heldCount;
+    private int inFlight;
+    private @Nullable CommitResult failure;
+
+    /// @param numbered in front of the last command, or `null`
+    /// @param done told, on the apply thread, what became of it
+    /// @param unknown told in its place, on any thread, if nobody leads the group any more
+    MultiEntryCommit(
+            QueueDispatcher dispatcher,
+            QueueIngress ingress,
+            Durability durability,
+            @Nullable Numbered numbered,
+            List<TargetedMessage> messages,
+            List<QueueCommand> commands,
+            Consumer<CommitResult> done,
+            Runnable onUnknown) {
+        this.dispatcher = dispatcher;
+        this.ingress = ingress;
+        this.durability = durability;
+        this.numbered = numbered;
+        this.process = ingress.uploadIds().process();
+        this.transaction = ingress.uploadIds().next();
+        this.messages = messages.iterator();
+        this.commands = commands.iterator();
+        this.done = done;
+        this.onUnknown = onUnknown;
+    }
+
+    void start() {
+        advanceMessage();
+        advanceCommand();
+        proposeNext();
+    }
+
+    private void proposeNext() {
+        while (failure == null && !isAllProposed() && inFlight < MAX_IN_FLIGHT) {
+            Proposal proposal =
+                    new Proposal(
+                            durability,
+                            outcome -> dispatcher.request(() -> onPartCompleted(outcome), this::onLeadershipLost),
+                            Proposal.MAX_BYTES);
+            while (addNext(proposal)) {
+                // Until there is no room, or nothing left.
+            }
+            inFlight++;
+            ingress.propose(proposal);
+        }
+        if (inFlight == 0) {
+            proposeCommit();
+        }
+    }
+
+    private void onPartCompleted(ProposalOutcome outcome) {
+        inFlight--;
+        if (!(outcome instanceof ProposalOutcome.Applied)) {
+            failure = QueueCommitStep.toResult(outcome);
+        }
+        proposeNext();
+    }
+
+    private boolean isAllProposed() {
+        return message == null && command == null;
+    }
+
+    private boolean addNext(Proposal proposal) {
+        TargetedMessage nextMessage = message;
+        QueueCommand nextCommand = command;
+        if (nextMessage != null) {
+            return add(proposal, nextMessage);
+        }
+        return nextCommand != null && add(proposal, nextCommand);
+    }
+
+    private boolean add(Proposal proposal, TargetedMessage next) {
+        if (body != null || next.commandBytes() > QueueIngress.MAX_UNCHUNKED_BYTES) {
+            return addChunked(proposal, next);
+        }
+        int bytes = QueueCommandCodec.HELD_HEADER_BYTES + next.commandBytes();
+        if (!proposal.fits(bytes)) {
+            return false;
+        }
+        next.write(beginHeld(proposal, bytes));
+        advanceMessage();
+        return true;
+    }
+
+    private boolean addChunked(Proposal proposal, TargetedMessage next) {
+        ByteBuffer remainingBody = body;
+        if (remainingBody == null) {
+            remainingBody = ByteBuffer.allocate(next.message().bodyBytes());
+            next.message().copyBody(remainingBody);
+            body = remainingBody.flip();
+            upload = ingress.uploadIds().next();
+            chunks = 0;
+        }
+        if (!remainingBody.hasRemaining()) {
+            int bytes = QueueCommandCodec.HELD_HEADER_BYTES + next.chunkedBytes();
+            if (!proposal.fits(bytes)) {
+                return false;
+            }
+            next.writeChunked(beginHeld(proposal, bytes), process, upload, chunks);
+            body = null;
+            advanceMessage();
+            return true;
+        }
+        int chunkBytes = Math.min(QueueIngress.CHUNK_BYTES, remainingBody.remaining());
+        int bytes = QueueCommandCodec.CHUNK_HEADER_BYTES + chunkBytes;
+        if (!proposal.fits(bytes)) {
+            return false;
+        }
+        ByteBuffer target = proposal.addInPlace(MachineId.QUEUES, QueueCommandCodec.VERSION, bytes);
+        QueueCommandCodec.writeChunkHeader(target, process, upload);
+        target.put(remainingBody.slice(remainingBody.position(), chunkBytes));
+        remainingBody.position(remainingBody.position() + chunkBytes);
+        chunks++;
+        return true;
+    }
+
+    private boolean add(Proposal proposal, QueueCommand next) {
+        ByteBuffer bytes = QueueCommandCodec.encode(next);
+        int size = QueueCommandCodec.HELD_HEADER_BYTES + bytes.remaining();
+        if (!proposal.fits(size)) {
+            return false;
+        }
+        beginHeld(proposal, size).put(bytes);
+        advanceCommand();
+        return true;
+    }
+
+    private ByteBuffer beginHeld(Proposal proposal, int bytes) {
+        ByteBuffer target = proposal.addInPlace(MachineId.QUEUES, QueueCommandCodec.VERSION, bytes);
+        QueueCommandCodec.writeHeldHeader(target, process, transaction);
+        heldCount++;
+        return target;
+    }
+
+    private void advanceMessage() {
+        message = messages.hasNext() ? messages.next() : null;
+    }
+
+    private void advanceCommand() {
+        command = commands.hasNext() ? commands.next() : null;
+    }
+
+    /// All parts are in the log, or some are and the rest is given up: their room on the disk is given back then.
+    private void proposeCommit() {
+        int count = failure == null ? heldCount : -1;
+        QueueCommand last = new QueueCommand.CommitHeld(process, transaction, count);
+        ingress.proposeControl(
+                numbered == null || failure != null ? List.of(last) : List.of(numbered, last),
+                durability,
+                outcome -> dispatcher.request(() -> complete(toResult(outcome)), this::onLeadershipLost));
+    }
+
+    private void complete(CommitResult result) {
+        if (completed.compareAndSet(false, true)) {
+            done.accept(result);
+        }
+    }
+
+    /// Nobody leads the group any more: nothing is known of the transaction, and nobody shall wait for it. Any thread.
+    private void onLeadershipLost() {
+        if (completed.compareAndSet(false, true)) {
+            onUnknown.run();
+        }
+    }
+
+    private CommitResult toResult(ProposalOutcome outcome) {
+        return failure == null ? QueueCommitStep.toResult(outcome) : failure;
+    }
+}

@@ -1,0 +1,172 @@
+package io.mainstay.messaging.queue.leader;
+
+import io.mainstay.kernel.group.Durability;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.Proposal;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
+import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
+import io.mainstay.messaging.queue.command.QueueCommandCodec;
+import io.mainstay.messaging.queue.ingress.QueueIngress;
+import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
+import io.mainstay.messaging.queue.state.PublishReply;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// The step of a transaction in one raft group, with its messages and acknowledgements. What is returned or rejected follows once that is applied. A step that does
+/// not fit an entry of the log goes in parts ([LargeCommit]).
+final class QueueCommitStep {
+
+    private final QueueDispatcher dispatcher;
+    private final QueueIngress ingress;
+
+    /// Who has in hand what the session took one by one.
+    private final BasicGetOwner getOwner;
+
+    private final List<TargetedMessage> messages;
+    private final List<PendingSettlement> settles;
+    private final Durability durability;
+
+    /// `null`: it is not sent again.
+    private final @Nullable Numbered numbered;
+
+    private final Consumer<CommitResult> done;
+    private final List<AckedMessage> acked = new ArrayList<>();
+
+    /// Settled when the rest is applied.
+    private final List<PendingSettlement> deferred = new ArrayList<>();
+
+    /// What was in hand of a queue.
+    private record AckedMessage(AbstractLeaderQueue queue, long sequence) {}
+
+    QueueCommitStep(
+            QueueDispatcher dispatcher,
+            QueueIngress ingress,
+            BasicGetOwner getOwner,
+            List<TargetedMessage> messages,
+            List<PendingSettlement> settles,
+            Durability durability,
+            @Nullable Numbered numbered,
+            Consumer<CommitResult> done) {
+        this.dispatcher = dispatcher;
+        this.ingress = ingress;
+        this.getOwner = getOwner;
+        this.messages = messages;
+        this.settles = settles;
+        this.durability = durability;
+        this.numbered = numbered;
+        this.done = done;
+    }
+
+    void start() {
+        dispatcher.request(this::commit, () -> done.accept(CommitResult.NOT_LEADER));
+    }
+
+    /// Apply thread.
+    private void commit() {
+        if (getOwner.outbox.isClosed()) {
+            // The session goes on elsewhere, and asks there.
+            done.accept(CommitResult.NOT_LEADER);
+            return;
+        }
+        Map<Long, PendingSettlements> acks = new TreeMap<>();
+        for (PendingSettlement item : settles) {
+            AbstractLeaderQueue queue = dispatcher.markAndGet(item.queue().id());
+            if (queue == null) {
+                continue;
+            }
+            if (item.settlement() != Settlement.ACK || !queue.logsAcks()) {
+                deferred.add(item);
+            } else if (queue.takeForTransaction(ownerOf(item), item.sequence())) {
+                acked.add(new AckedMessage(queue, item.sequence()));
+                acks.computeIfAbsent(item.queue().id(), id -> new PendingSettlements()).add(item.sequence());
+            }
+        }
+        List<QueueCommand> commands = new ArrayList<>();
+        acks.forEach((queue, queueAcks) -> commands.addAll(queueAcks.drain(queue)));
+        if (encodedBytes(messages, commands) <= Proposal.MAX_BYTES) {
+            ingress.proposeAtomically(
+                    numbered,
+                    messages,
+                    commands,
+                    durability,
+                    outcome ->
+                            dispatcher.request(
+                                    () -> onCommitted(toResult(outcome)),
+                                    () -> done.accept(toResult(outcome))));
+        } else {
+            new MultiEntryCommit(
+                            dispatcher,
+                            ingress,
+                            durability,
+                            numbered,
+                            messages,
+                            commands,
+                            this::onCommitted,
+                            () -> done.accept(CommitResult.NOT_LEADER))
+                    .start();
+        }
+    }
+
+    private DeliveryOwner ownerOf(PendingSettlement item) {
+        return item.consumer() instanceof ConsumerHandle handle ? handle.owner() : getOwner;
+    }
+
+    private static long encodedBytes(List<TargetedMessage> messages, List<QueueCommand> commands) {
+        long bytes = QueueCommandCodec.NUMBERED_BYTES;
+        for (TargetedMessage message : messages) {
+            bytes += Proposal.COMMAND_HEADER_BYTES + message.commandBytes();
+        }
+        for (QueueCommand command : commands) {
+            bytes += QueueCommandCodec.maxEncodedBytes(command);
+        }
+        return bytes;
+    }
+
+    static CommitResult toResult(ProposalOutcome outcome) {
+        return switch (outcome) {
+            case ProposalOutcome.Applied(long _, List<Object> replies) ->
+                    replies.contains(PublishReply.MISSING)
+                            ? CommitResult.UNKNOWN_SENDER
+                            : replies.contains(PublishReply.INCOMPLETE)
+                                    ? CommitResult.FAILED
+                                    : replies.contains(PublishReply.REJECTED)
+                                            ? CommitResult.REJECTED
+                                            : CommitResult.DONE;
+            case ProposalOutcome.Rejected(ProposalOutcome.Reason reason, String _) ->
+                    reason == ProposalOutcome.Reason.DISK_FULL ? CommitResult.FAILED : CommitResult.NOT_LEADER;
+            case ProposalOutcome.Unknown _ -> CommitResult.NOT_LEADER;
+            case ProposalOutcome.Accepted _ -> CommitResult.FAILED;
+        };
+    }
+
+    /// Apply thread.
+    private void onCommitted(CommitResult result) {
+        if (result != CommitResult.DONE && result != CommitResult.REJECTED) {
+            for (AckedMessage item : acked) {
+                // Whoever leads the queue anew knows nothing of it, and has it among its messages
+                // if it is not settled after all.
+                item.queue.onTransactionFailed(item.sequence);
+                dispatcher.markDirty(item.queue);
+            }
+        } else {
+            for (AckedMessage item : acked) {
+                item.queue.onTransactionCommitted(item.sequence);
+            }
+            for (PendingSettlement item : deferred) {
+                AbstractLeaderQueue queue = dispatcher.markAndGet(item.queue().id());
+                if (queue != null) {
+                    queue.settle(ownerOf(item), item.sequence(), item.settlement());
+                }
+            }
+        }
+        done.accept(result);
+    }
+}

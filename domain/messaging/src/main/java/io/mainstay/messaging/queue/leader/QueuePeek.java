@@ -1,0 +1,72 @@
+package io.mainstay.messaging.queue.leader;
+
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.messaging.queue.state.QueueEntry;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// A look at a queue's next messages, once. What they are is noted on the apply thread; a reader fetches their bytes, as they may lie on the disk, while the
+/// queue goes on. A message that is consumed meanwhile is shown if its bytes are still there.
+final class QueuePeek {
+
+    private static final Logger LOG = LoggerFactory.getLogger(QueuePeek.class);
+
+    private final QueueDispatcher dispatcher;
+    private final AbstractLeaderQueue queue;
+    private final SessionOutbox outbox;
+    private final Consumer<List<Delivery>> done;
+
+    /// A message as its queue knows it.
+    record PeekedEntry(long sequence, boolean redelivered, int returns, QueueEntry entry) {}
+
+    private record ReadRequest(PeekedEntry message, long[] chunks) {}
+
+    /// @param done told on the event loop of `outlet`
+    QueuePeek(QueueDispatcher dispatcher, AbstractLeaderQueue queue, SessionOutbox outbox, Consumer<List<Delivery>> done) {
+        this.dispatcher = dispatcher;
+        this.queue = queue;
+        this.outbox = outbox;
+        this.done = done;
+    }
+
+    /// Apply thread.
+    void start(int max, long maxBytes) {
+        List<ReadRequest> requests =
+                queue.peek(max, maxBytes).stream()
+                        .map(item -> new ReadRequest(item, dispatcher.messageLoader().chunksOf(item.entry)))
+                        .toList();
+        if (requests.isEmpty()) {
+            outbox.add(() -> done.accept(List.of()));
+        } else {
+            dispatcher.messageLoader().executeRead(() -> read(requests));
+        }
+    }
+
+    /// Reader thread.
+    private void read(List<ReadRequest> requests) {
+        List<Delivery> found = new ArrayList<>();
+        for (ReadRequest item : requests) {
+            try {
+                PeekedEntry peeked = item.message;
+                StoredMessage message =
+                        new StoredMessage(dispatcher.messageLoader().load(peeked.entry, item.chunks));
+                found.add(new Delivery(peeked.sequence, peeked.redelivered, peeked.returns, message));
+            } catch (IOException | RuntimeException e) {
+                LOG.info(
+                        "queue '{}' in vhost '{}': message {} cannot be shown: it is gone, or cannot be read: {}",
+                        queue.view.name(),
+                        queue.view.vhost(),
+                        item.message.sequence,
+                        e.toString());
+            }
+        }
+        outbox.execute(() -> done.accept(found));
+    }
+}

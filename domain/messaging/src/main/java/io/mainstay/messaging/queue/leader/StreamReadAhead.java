@@ -1,0 +1,191 @@
+package io.mainstay.messaging.queue.leader;
+
+import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.messaging.queue.state.QueueEntry;
+import io.mainstay.messaging.queue.state.EntryBlock;
+import io.mainstay.messaging.queue.state.PriorityLevel;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The next messages of one reader of a stream: from memory if they came lately; otherwise a reader thread finds their entries and bytes on the disk, some
+/// at a time, and the stream goes on when they are here. Apply thread only, but for what is said to run on a reader thread.
+final class StreamReadAhead {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StreamReadAhead.class);
+
+    /// Who reads one message and goes has not made us read many.
+    private static final int INITIAL_BATCH_MESSAGES = 32;
+
+    private static final int MAX_BATCH_MESSAGES = 1_024;
+
+    /// A message that cannot be read so many times is passed over.
+    private static final int MAX_ATTEMPTS = 3;
+
+    private static final long[] NO_CHUNKS = new long[0];
+
+    private final QueueDispatcher dispatcher;
+    private final StreamQueue queue;
+    private final StreamReader reader;
+
+    /// In order; the first one has the offset `from`.
+    private final ArrayDeque<StoredMessage> fetched = new ArrayDeque<>();
+
+    private long firstOffset;
+    private boolean fetching;
+    private @Nullable EntryBlock block;
+    private int batchMessages = INITIAL_BATCH_MESSAGES;
+    private int failures;
+
+    /// What a read brought.
+    ///
+    /// @param large the entry behind what was found, if only the apply thread knows where its body is
+    /// @param failure why it ends there
+    private record ReadResult(
+            List<StoredMessage> messages, @Nullable QueueEntry large, @Nullable Exception failure) {}
+
+    StreamReadAhead(QueueDispatcher dispatcher, StreamQueue queue, StreamReader reader) {
+        this.dispatcher = dispatcher;
+        this.queue = queue;
+        this.reader = reader;
+    }
+
+    /// The message, or `null`: then the stream is called again when it is here. Offsets grow from call to call.
+    @Nullable StoredMessage peek(PriorityLevel level, long offset) {
+        while (!fetched.isEmpty() && firstOffset < offset) {
+            advance(firstOffset);
+        }
+        if (!fetched.isEmpty()) {
+            return fetched.peek();
+        }
+        if (fetching) {
+            return null;
+        }
+        if (level.isInHeap(offset)) {
+            ByteBuffer cached = dispatcher.messageLoader().cached(level.entry(offset));
+            if (cached != null) {
+                return new StoredMessage(cached);
+            }
+        }
+        fetch(level, offset);
+        return null;
+    }
+
+    /// The message that [#peek] gave is on its way.
+    void advance(long offset) {
+        if (!fetched.isEmpty() && firstOffset == offset) {
+            fetched.remove();
+            firstOffset++;
+        }
+    }
+
+    private void fetch(PriorityLevel level, long offset) {
+        EntryBlock known = block;
+        EntryBlock entries = known == null || offset >= known.end() ? level.blockOf(offset) : known;
+        block = entries;
+        int max = batchMessages;
+        long maxBytes = queue.readAheadBytes();
+        fetching = true;
+        queue.scheduleRead(() -> read(entries, offset, max, maxBytes));
+    }
+
+    /// Reader thread.
+    private void read(EntryBlock entries, long offset, int max, long maxBytes) {
+        List<StoredMessage> found = new ArrayList<>();
+        QueueEntry large = null;
+        Exception failure = null;
+        try {
+            long bytes = 0;
+            for (QueueEntry entry : entries.read(offset, max)) {
+                if (entry.isChunked()) {
+                    large = entry;
+                    break;
+                }
+                found.add(copy(dispatcher.messageLoader().load(entry, NO_CHUNKS)));
+                bytes += entry.bytes();
+                if (bytes >= maxBytes) {
+                    break;
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            failure = e;
+        }
+        ReadResult result = new ReadResult(found, large, failure);
+        dispatcher.submit(() -> onFetched(offset, result), queue);
+    }
+
+    /// What waits for the reader must not hold the whole batch in which it was written.
+    private static StoredMessage copy(ByteBuffer message) {
+        return new StoredMessage(ByteBuffer.allocate(message.remaining()).put(message).flip());
+    }
+
+    private void onFetched(long offset, ReadResult found) {
+        fetching = false;
+        queue.onReadCompleted();
+        queue.markRunnable(reader);
+        PriorityLevel level = queue.level();
+        if (level == null || level.floor() > offset) {
+            // Gone meanwhile, and the files perhaps with it.
+            block = null;
+        } else if (!found.messages.isEmpty()) {
+            fetched.addAll(found.messages);
+            firstOffset = offset;
+            failures = 0;
+            batchMessages = Math.min(MAX_BATCH_MESSAGES, batchMessages * 2);
+        } else if (found.large != null) {
+            fetchLarge(offset, found.large);
+        } else if (found.failure != null) {
+            onReadFailed(offset, found.failure);
+        }
+    }
+
+    private void fetchLarge(long offset, QueueEntry entry) {
+        long[] chunks = dispatcher.messageLoader().chunksOf(entry);
+        fetching = true;
+        queue.scheduleRead(
+                () -> {
+                    ReadResult found;
+                    try {
+                        StoredMessage message =
+                                new StoredMessage(dispatcher.messageLoader().load(entry, chunks));
+                        found = new ReadResult(List.of(message), null, null);
+                    } catch (IOException | RuntimeException e) {
+                        found = new ReadResult(List.of(), null, e);
+                    }
+                    ReadResult result = found;
+                    dispatcher.submit(() -> onFetched(offset, result), queue);
+                });
+    }
+
+    private void onReadFailed(long offset, Exception cause) {
+        // What was known of its place may be old.
+        block = null;
+        failures++;
+        if (failures < MAX_ATTEMPTS) {
+            fetching = true;
+            dispatcher.retryLater(
+                    () -> {
+                        fetching = false;
+                        queue.markRunnable(reader);
+                    },
+                    queue);
+            return;
+        }
+        failures = 0;
+        LOG.error(
+                "queue '{}' in vhost '{}': the message at offset {} cannot be read, and consumer '{}' goes on behind it. Run 'mainstay journal verify': {}",
+                queue.view.name(),
+                queue.view.vhost(),
+                offset,
+                reader.consumer.spec.tag(),
+                cause.toString());
+        reader.skip(offset);
+    }
+}

@@ -1,0 +1,216 @@
+package io.mainstay.messaging.queue.remote;
+
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.QueueConsumer;
+import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
+import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.queue.leader.LocalQueueSession;
+
+import java.util.function.Function;
+
+/// A consumer that this node itself serves as long as it can, and another one after that: its listener knows this one only. Event loop only.
+final class FailoverConsumer implements QueueConsumer, DeliveryListener {
+
+    /// Whose consumer it is.
+    interface Owner {
+
+        /// What it asks is not served here any more, or not at the moment: it [goes on][#moveTo] elsewhere.
+        ///
+        /// @return false if there is no other node
+        boolean tryFailOver(FailoverConsumer consumer);
+
+        /// It needs nothing more.
+        void release(FailoverConsumer consumer);
+    }
+
+    private final Owner owner;
+    private final QueueView queue;
+    private final ConsumerSpec spec;
+    private final DeliveryListener listener;
+    private final InOrderUnacked unacked = new InOrderUnacked();
+
+    /// Who serves it.
+    private volatile QueueConsumer delegate;
+
+    private boolean failedOver;
+    private boolean subscribed;
+    private boolean cancelled;
+
+    /// See [LocalSession#place]; of a reader of a stream the offset behind the last that came.
+    private long resumePoint;
+
+    /// @param here subscribes the listener that it is given at this node
+    FailoverConsumer(
+            Owner owner,
+            Function<DeliveryListener, QueueConsumer> subscribeLocally,
+            QueueView queue,
+            ConsumerSpec spec,
+            DeliveryListener listener) {
+        this.owner = owner;
+        this.queue = queue;
+        this.spec = spec;
+        this.listener = listener;
+        // What it is told comes on the event loop, later.
+        this.delegate = subscribeLocally.apply(this);
+    }
+
+    QueueConsumer delegate() {
+        return delegate;
+    }
+
+    /// Goes on there, with what it has in hand.
+    void failOverTo(RemoteQueueSession next) {
+        failedOver = true;
+        delegate =
+                subscribed
+                        ? next.consumeOnLeader(
+                                queue,
+                                spec,
+                                this,
+                                new RemoteConsumer.PriorState(unacked.toClientUnacked(), resumePoint, cancelled))
+                        : next.consumeOnLeader(queue, spec, this, null);
+    }
+
+    /// It will say nothing more, and has nothing in hand.
+    boolean isDone() {
+        return cancelled && unacked.isEmpty();
+    }
+
+    private boolean isStreamConsumer() {
+        return queue.type() == QueueView.Type.STREAM;
+    }
+
+    // --- from the leader -------------------------------------------------------------------------
+
+    @Override
+    public void onSubscribed(QueueConsumer from) {
+        if (from == delegate) {
+            if (!failedOver) {
+                subscribed = true;
+                resumePoint = LocalQueueSession.resumePoint(from);
+            }
+            listener.onSubscribed(this);
+        }
+    }
+
+    @Override
+    public void onRejected(QueueConsumer from, Reason reason, String message) {
+        if (from != delegate || !failedOver && reason == Reason.INACCESSIBLE && owner.tryFailOver(this)) {
+            return;
+        }
+        owner.release(this);
+        listener.onRejected(this, reason, message);
+    }
+
+    @Override
+    public void onDelivery(QueueConsumer from, Delivery delivery) {
+        if (from != delegate && (isStreamConsumer() || !spec.autoAck())) {
+            // Of a leader that is none any more: the next one has not heard of it, and gives it
+            // again.
+            DeliveryWindow window = spec.window();
+            if (window != null) {
+                window.release(delivery.message().bodyBytes());
+            }
+            return;
+        }
+        if (!failedOver) {
+            if (isStreamConsumer()) {
+                resumePoint = delivery.sequence() + 1;
+            }
+            if (!spec.autoAck()) {
+                unacked.add(delivery.sequence());
+            }
+        }
+        listener.onDelivery(this, delivery);
+    }
+
+    @Override
+    public void onDeliveryBatchEnd() {
+        listener.onDeliveryBatchEnd();
+    }
+
+    @Override
+    public void onCancelled(QueueConsumer from, String reason) {
+        if (from == delegate) {
+            owner.release(this);
+            listener.onCancelled(this, reason);
+        }
+    }
+
+    @Override
+    public void onQueueUnavailable(QueueConsumer from, String reason) {
+        if (from == delegate && !owner.tryFailOver(this)) {
+            owner.release(this);
+            listener.onQueueUnavailable(this, reason);
+        }
+    }
+
+    @Override
+    public void onAckTimeout(QueueConsumer from, long sequence, long timeoutMs) {
+        if (from == delegate) {
+            listener.onAckTimeout(this, sequence, timeoutMs);
+        }
+    }
+
+    // --- from the client -------------------------------------------------------------------------
+
+    @Override
+    public QueueView queue() {
+        return queue;
+    }
+
+    @Override
+    public long nextOffset() {
+        return delegate.nextOffset();
+    }
+
+    @Override
+    public void settle(long first, long last, Settlement settlement) {
+        trackSettlement(first, last, settlement);
+        delegate.settle(first, last, settlement);
+    }
+
+    @Override
+    public void settle(long[] ranges, Settlement settlement) {
+        for (int i = 0; i < ranges.length; i += 2) {
+            trackSettlement(ranges[i], ranges[i + 1], settlement);
+        }
+        delegate.settle(ranges, settlement);
+    }
+
+    /// Where others keep the books it changes nothing.
+    void trackSettlement(long first, long last, Settlement settlement) {
+        if (!failedOver) {
+            unacked.settle(first, last, settlement);
+            if (isDone()) {
+                owner.release(this);
+            }
+        }
+    }
+
+    @Override
+    public void onWindowOpened() {
+        delegate.onWindowOpened();
+    }
+
+    @Override
+    public void claimWindowCredit(Runnable then) {
+        delegate.claimWindowCredit(then);
+    }
+
+    @Override
+    public void cancel(Runnable done) {
+        cancelled = true;
+        delegate.cancel(
+                () -> {
+                    if (!failedOver && isDone()) {
+                        owner.release(this);
+                    }
+                    done.run();
+                });
+    }
+}

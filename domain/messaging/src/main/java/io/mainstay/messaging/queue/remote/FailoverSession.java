@@ -1,0 +1,363 @@
+package io.mainstay.messaging.queue.remote;
+
+import io.mainstay.kernel.group.Durability;
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.QueueConsumer;
+import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
+import io.mainstay.messaging.api.QueueSession.CountOutcome;
+import io.mainstay.messaging.api.QueueSession.GetOutcome;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
+import io.mainstay.messaging.api.QueueStats;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
+import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
+import io.mainstay.messaging.queue.leader.CommitResult;
+import io.mainstay.messaging.queue.leader.LeaderSession;
+import io.mainstay.messaging.queue.leader.LocalQueueSession;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// [LeaderSession] of a connection that was opened while only this node could lead the raft group. It asks this node directly, as long as the group stays here. Others may get
+/// replicas meanwhile; with the first change of the leader after that the session becomes a [FarSession], and its client hears nothing of it.
+///
+/// Event loop only, but for [#follow].
+final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
+
+    /// Sessions are dealt with in the order in which they were made.
+    static final Comparator<FailoverSession> CREATION_ORDER =
+            Comparator.comparingLong(session -> session.number);
+
+    private final long number;
+    private final RemoteSessionManager manager;
+    private final int group;
+    private final LocalQueueSession local;
+    private final Executor executor;
+    private final BooleanSupplier isSingleNode;
+    private final Set<FailoverConsumer> consumers = new LinkedHashSet<>();
+
+    /// By queue: what was taken one by one.
+    private final Map<Long, InOrderUnacked> unackedGets = new HashMap<>();
+
+    private final CommitSequencer commits;
+
+    /// Whether a next leader asks for this session.
+    private boolean registered;
+
+    private boolean closed;
+
+    /// Since it moved.
+    private @Nullable RemoteQueueSession remote;
+
+    FailoverSession(
+            RemoteSessionManager manager,
+            int group,
+            LocalQueueSession local,
+            Executor executor,
+            BooleanSupplier isSingleNode) {
+        this.number = manager.nextId();
+        this.manager = manager;
+        this.group = group;
+        this.local = local;
+        this.executor = executor;
+        this.isSingleNode = isSingleNode;
+        this.commits = new CommitSequencer(this::send, manager::nextId, this::onCommitted);
+    }
+
+    private LeaderSession delegate() {
+        RemoteQueueSession next = remote;
+        return next == null ? local : next;
+    }
+
+    /// The queues are not led here any more, or not at the moment: goes on where they are.
+    ///
+    /// @return false if there is no other node
+    private boolean tryFailOver() {
+        if (remote == null && isSingleNode.getAsBoolean()) {
+            return false;
+        }
+        failOver();
+        return true;
+    }
+
+    private RemoteQueueSession failOver() {
+        RemoteQueueSession next = remote;
+        if (next == null) {
+            RemoteQueueSession created = new RemoteQueueSession(manager, group, executor);
+            remote = created;
+            next = created;
+            unackedGets.forEach((queue, unacked) -> created.adoptUnacked(queue, unacked.toClientUnacked()));
+            unackedGets.clear();
+            consumers.forEach(consumer -> consumer.failOverTo(created));
+            consumers.clear();
+        }
+        return next;
+    }
+
+    /// Another term has begun, whoever leads. Any thread.
+    ///
+    /// @param done runs when the leader was told what is in hand here
+    void onLeaderElected(int newTerm, Runnable done) {
+        try {
+            executor.execute(
+                    () -> {
+                        if (closed) {
+                            done.run();
+                        } else {
+                            failOver().channel().onLeaderElected(newTerm, done);
+                        }
+                    });
+        } catch (RejectedExecutionException e) {
+            // The event loop has ended, and its connections with it.
+            done.run();
+        }
+    }
+
+    private void registerForFailover() {
+        if (!registered) {
+            registered = true;
+            manager.add(group, this);
+        }
+    }
+
+    /// With everything else of the session.
+    @Override
+    public boolean tryFailOver(FailoverConsumer consumer) {
+        return tryFailOver();
+    }
+
+    @Override
+    public void release(FailoverConsumer consumer) {
+        consumers.remove(consumer);
+    }
+
+    @Override
+    public QueueConsumer consume(QueueView queue, ConsumerSpec spec, DeliveryListener listener) {
+        RemoteQueueSession next = remote;
+        if (next != null) {
+            return next.consume(queue, spec, listener);
+        }
+        registerForFailover();
+        FailoverConsumer consumer =
+                new FailoverConsumer(
+                        this, wrapper -> local.consume(queue, spec, wrapper), queue, spec, listener);
+        consumers.add(consumer);
+        return consumer;
+    }
+
+    @Override
+    public boolean awaitsPendingPublishes() {
+        return delegate().awaitsPendingPublishes();
+    }
+
+    @Override
+    public void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done) {
+        RemoteQueueSession next = remote;
+        if (next != null) {
+            next.get(queue, autoAck, done);
+            return;
+        }
+        local.get(queue, autoAck, outcome -> onGetOutcome(queue, autoAck, outcome, done));
+    }
+
+    private void onGetOutcome(
+            QueueView queue, boolean autoAck, GetOutcome outcome, Consumer<GetOutcome> done) {
+        boolean retry =
+                switch (outcome) {
+                    case GetOutcome.Failed(Reason reason, String _) ->
+                            reason == Reason.INACCESSIBLE && tryFailOver();
+                    // The next leader does not know that it was given away.
+                    case GetOutcome.Fetched _ -> remote != null && !autoAck;
+                    case GetOutcome.Empty _ -> false;
+                };
+        if (retry) {
+            failOver().get(queue, autoAck, done);
+            return;
+        }
+        if (outcome instanceof GetOutcome.Fetched(Delivery delivery, long _) && !autoAck) {
+            registerForFailover();
+            unackedGets.computeIfAbsent(queue.id(), id -> new InOrderUnacked()).add(delivery.sequence());
+        }
+        done.accept(outcome);
+    }
+
+    @Override
+    public void settleGot(QueueView queue, long[] sequences, Settlement settlement) {
+        for (long sequence : sequences) {
+            trackSettlement(queue, sequence, settlement);
+        }
+        delegate().settleGot(queue, sequences, settlement);
+    }
+
+    private void trackSettlement(QueueView queue, long sequence, Settlement settlement) {
+        InOrderUnacked unacked = unackedGets.get(queue.id());
+        if (unacked != null) {
+            unacked.settle(sequence, sequence, settlement);
+        }
+    }
+
+    @Override
+    public void peek(
+            QueueView queue,
+            int max,
+            long maxBytes,
+            Consumer<List<Delivery>> done,
+            Consumer<Rejected> failed) {
+        delegate()
+                .peek(
+                        queue,
+                        max,
+                        maxBytes,
+                        done,
+                        withFailover(failed, next -> next.peek(queue, max, maxBytes, done, failed)));
+    }
+
+    /// Asks again elsewhere what was refused since the queue is not led here.
+    private Consumer<Rejected> withFailover(Consumer<Rejected> failed, Consumer<RemoteQueueSession> retry) {
+        if (remote != null) {
+            return failed;
+        }
+        return rejection -> {
+            if (rejection.reason() == Reason.INACCESSIBLE && tryFailOver()) {
+                retry.accept(failOver());
+            } else {
+                failed.accept(rejection);
+            }
+        };
+    }
+
+    @Override
+    public void purge(QueueView queue, Consumer<CountOutcome> done) {
+        delegate().purge(queue, withCountFailover(done, next -> next.purge(queue, done)));
+    }
+
+    private Consumer<CountOutcome> withCountFailover(
+            Consumer<CountOutcome> done, Consumer<RemoteQueueSession> retry) {
+        if (remote != null) {
+            return done;
+        }
+        return outcome -> {
+            if (outcome instanceof CountOutcome.Rejected(Reason reason, String _)
+                    && reason == Reason.INACCESSIBLE
+                    && tryFailOver()) {
+                retry.accept(failOver());
+            } else {
+                done.accept(outcome);
+            }
+        };
+    }
+
+    @Override
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
+        delegate().inspect(queue, done, withFailover(failed, next -> next.inspect(queue, done, failed)));
+    }
+
+    @Override
+    public void checkDelete(
+            QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
+        delegate()
+                .checkDelete(
+                        queue,
+                        ifUnused,
+                        ifEmpty,
+                        withCountFailover(done, next -> next.checkDelete(queue, ifUnused, ifEmpty, done)));
+    }
+
+    /// Where nobody else can lead the group there is no next leader who might ask for a number.
+    @Override
+    public void commit(
+            List<TargetedMessage> messages,
+            List<PendingSettlement> settles,
+            Durability durability,
+            Consumer<CommitResult> done) {
+        if (remote == null && isSingleNode.getAsBoolean()) {
+            List<PendingSettlement> unwrapped = unwrapConsumers(settles);
+            settles.forEach(this::onCommitted);
+            local.commit(messages, unwrapped, durability, done);
+        } else {
+            commits.add(new CommitSequencer.Step(messages, settles, durability), done);
+        }
+    }
+
+    /// What is under way here when the leader changes is asked of the next one.
+    private void send(CommitSequencer.Step step, Numbered numbered, Consumer<CommitResult> onResult) {
+        if (closed) {
+            execute(() -> onResult.accept(CommitResult.FAILED));
+            return;
+        }
+        RemoteQueueSession next = remote;
+        if (next != null) {
+            next.commitTransport().send(step, numbered, onResult);
+            return;
+        }
+        local.commit(
+                step.messages(),
+                unwrapConsumers(step.settles()),
+                step.level(),
+                numbered,
+                result ->
+                        execute(
+                                () ->
+                                        onResult.accept(
+                                                result == CommitResult.NOT_LEADER && (closed || !tryFailOver())
+                                                        ? CommitResult.FAILED
+                                                        : result)));
+    }
+
+    private static List<PendingSettlement> unwrapConsumers(List<PendingSettlement> settles) {
+        return settles.stream()
+                .map(
+                        item ->
+                                item.consumer() instanceof FailoverConsumer consumer
+                                        ? new PendingSettlement(
+                                                item.queue(),
+                                                consumer.delegate(),
+                                                item.sequence(),
+                                                item.settlement())
+                                        : item)
+                .toList();
+    }
+
+    /// It is not in hand any more. What is acknowledged in a transaction is in the log, or not acknowledged: a next leader is told nothing of it.
+    private void onCommitted(PendingSettlement item) {
+        RemoteQueueSession next = remote;
+        if (next != null) {
+            next.onCommitted(item);
+        } else if (item.consumer() instanceof FailoverConsumer consumer) {
+            consumer.trackSettlement(item.sequence(), item.sequence(), Settlement.REQUEUE);
+        } else {
+            trackSettlement(item.queue(), item.sequence(), Settlement.REQUEUE);
+        }
+    }
+
+    private void execute(Runnable event) {
+        try {
+            executor.execute(event);
+        } catch (RejectedExecutionException e) {
+            // The event loop has ended, and its connections with it.
+        }
+    }
+
+    @Override
+    public void close(Runnable done) {
+        closed = true;
+        if (registered) {
+            manager.remove(group, this);
+        }
+        delegate().close(done);
+    }
+}

@@ -1,0 +1,68 @@
+package io.mainstay.messaging.queue.remote;
+
+import io.mainstay.common.Check;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/// What one session sends, in frames that are not too large.
+///
+/// ```
+///  0         8      9
+///  +---------+------+-------
+///  | session | last | bytes
+///  +---------+------+-------
+/// ```
+/// `last` is 1 in the frame that completes a parcel. Parcels of different sessions may stand between each other's frames.
+final class FrameSplitter {
+
+    /// Of a frame.
+    static final int MAX_FRAME_BYTES = 512 << 10;
+
+    private static final int HEADER_BYTES = Long.BYTES + 1;
+
+    /// What has begun to come, by session.
+    private final Map<Long, ByteArrayOutputStream> partial = new ConcurrentHashMap<>();
+
+    /// A whole one.
+    record SessionPayload(long session, ByteBuffer bytes) {}
+
+    static void send(long session, ByteBuffer bytes, Consumer<ByteBuffer> link) {
+        do {
+            int fragment = Math.min(bytes.remaining(), MAX_FRAME_BYTES - HEADER_BYTES);
+            ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + fragment).putLong(session);
+            frame.put((byte) (fragment == bytes.remaining() ? 1 : 0));
+            frame.put(bytes.slice(bytes.position(), fragment));
+            bytes.position(bytes.position() + fragment);
+            link.accept(frame.flip());
+        } while (bytes.hasRemaining());
+    }
+
+    /// The parcel that the frame completes, or `null`. Frames of one node only, in their order.
+    @Nullable SessionPayload reassemble(ByteBuffer frame) {
+        Check.that(frame.remaining() >= HEADER_BYTES, "a frame of %d bytes", frame.remaining());
+        long session = frame.getLong();
+        boolean last = frame.get() == 1;
+        ByteArrayOutputStream buffer = partial.get(session);
+        if (last && buffer == null) {
+            return new SessionPayload(session, frame.slice());
+        }
+        if (buffer == null) {
+            buffer = new ByteArrayOutputStream(2 * MAX_FRAME_BYTES);
+            partial.put(session, buffer);
+        }
+        byte[] fragment = new byte[frame.remaining()];
+        frame.get(fragment);
+        buffer.writeBytes(fragment);
+        if (!last) {
+            return null;
+        }
+        partial.remove(session);
+        return new SessionPayload(session, ByteBuffer.wrap(buffer.toByteArray()));
+    }
+}

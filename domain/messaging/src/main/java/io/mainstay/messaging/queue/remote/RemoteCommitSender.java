@@ -1,0 +1,52 @@
+package io.mainstay.messaging.queue.remote;
+
+import io.mainstay.messaging.api.QueueConsumer;
+import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
+import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
+import io.mainstay.messaging.queue.leader.CommitResult;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// The way of transactions to the node that leads the raft group.
+///
+/// @param revision of the topology, as this node knows it
+record RemoteCommitSender(LeaderChannel channel, LongSupplier revision) implements CommitSequencer.Transport {
+
+    @Override
+    public void send(CommitSequencer.Step step, Numbered numbered, Consumer<CommitResult> onResult) {
+        channel.call(
+                call ->
+                        new SessionRequest.Commit(
+                                call,
+                                numbered.sender(),
+                                numbered.number(),
+                                step.level(),
+                                step.messages().stream()
+                                        .map(item -> new SessionRequest.Published(item.message(), item.targets()))
+                                        .toList(),
+                                step.settles().stream().map(RemoteCommitSender::toRequest).toList(),
+                                revision.getAsLong()),
+                response -> {
+                    CommitResult result = ((SessionResponse.Committed) response).result();
+                    if (result == CommitResult.NOT_LEADER) {
+                        // The next leader is asked as soon as there is one.
+                        channel.onDisconnected();
+                    }
+                    onResult.accept(result);
+                },
+                () -> onResult.accept(CommitResult.FAILED));
+    }
+
+    private static SessionRequest.Settled toRequest(PendingSettlement item) {
+        long consumer = unwrap(item.consumer()) instanceof RemoteConsumer remote ? remote.number() : 0;
+        return new SessionRequest.Settled(item.queue().id(), consumer, item.sequence(), item.settlement());
+    }
+
+    /// As whom the leader knows a consumer that may have moved there.
+    static @Nullable QueueConsumer unwrap(@Nullable QueueConsumer consumer) {
+        return consumer instanceof FailoverConsumer failover ? failover.delegate() : consumer;
+    }
+}

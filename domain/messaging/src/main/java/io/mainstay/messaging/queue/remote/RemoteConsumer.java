@@ -1,0 +1,284 @@
+package io.mainstay.messaging.queue.remote;
+
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.QueueConsumer;
+import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
+import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueSession.StreamOffset;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.queue.leader.QueueRejections;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.List;
+
+/// A consumer of a queue that another node leads. Event loop only.
+///
+/// Its window is this node's: what the leader sends and the window does not take yet waits here, a [FarWindow] full at most. It knows what came and is not settled: a range
+/// which its listener settles means nothing else, and the next leader leaves that here.
+final class RemoteConsumer implements QueueConsumer {
+
+    private final LeaderChannel channel;
+    private final Runnable onReleased;
+    private final long number;
+    private final QueueView queue;
+    private final ConsumerSpec spec;
+    private final DeliveryListener listener;
+
+    /// What the listener was told of and has not settled.
+    private final ClientUnacked unacked;
+
+    /// What came and has no room yet.
+    private final ArrayDeque<Delivery> buffered = new ArrayDeque<>();
+
+    /// Bytes for which the leader does not know yet that there is room again.
+    private long forwardedBytes;
+
+    private boolean needsFlush;
+    private boolean subscribed;
+
+    /// See [Tell.Subscribed]; of a reader of a stream the offset behind the last that came.
+    private long resumePoint;
+
+    private boolean cancelled;
+    private volatile long nextOffset = -1;
+
+    /// @param forgotten runs when it is cancelled and has nothing in hand
+    /// @param earlier `null`: it is new
+    RemoteConsumer(
+            LeaderChannel channel,
+            Runnable onReleased,
+            long number,
+            QueueView queue,
+            ConsumerSpec spec,
+            DeliveryListener listener,
+            @Nullable PriorState prior) {
+        this.channel = channel;
+        this.onReleased = onReleased;
+        this.number = number;
+        this.queue = queue;
+        this.spec = spec;
+        this.listener = listener;
+        this.unacked = prior == null ? new ClientUnacked() : prior.unacked;
+        this.subscribed = prior != null;
+        this.resumePoint = prior == null ? 0 : prior.resumePoint;
+        this.cancelled = prior != null && prior.cancelled;
+    }
+
+    /// What a consumer has that was subscribed at this node itself.
+    ///
+    /// @param place see [Tell.Subscribed]
+    record PriorState(ClientUnacked unacked, long resumePoint, boolean cancelled) {}
+
+    long number() {
+        return number;
+    }
+
+    /// Whether its listener knows that it is subscribed.
+    boolean isSubscribed() {
+        return subscribed;
+    }
+
+    private boolean isStreamConsumer() {
+        return queue.type() == QueueView.Type.STREAM;
+    }
+
+    // --- from the leader -------------------------------------------------------------------------
+
+    /// A leader hears of it for the first time.
+    void subscribe() {
+        if (!subscribed) {
+            channel.send(new SessionRequest.Consume(number, queue.id(), spec, null));
+            return;
+        }
+        forwardedBytes = 0;
+        long waitingBytes = 0;
+        for (Delivery delivery : buffered) {
+            waitingBytes += RemoteDeliveryWindow.cost(delivery.message().bodyBytes());
+            if (!spec.autoAck()) {
+                unacked.add(delivery.sequence());
+            }
+        }
+        long[] claimed = unacked.unackedRanges();
+        buffered.forEach(delivery -> unacked.remove(delivery.sequence()));
+        channel.send(
+                new SessionRequest.Consume(
+                        number,
+                        queue.id(),
+                        isStreamConsumer() ? resumeSpec() : spec,
+                        new SessionRequest.Resume(
+                                resumePoint, cancelled, waitingBytes, claimed, unacked.recentAckRanges())));
+    }
+
+    private ConsumerSpec resumeSpec() {
+        return new ConsumerSpec(
+                spec.tag(),
+                spec.autoAck(),
+                spec.exclusive(),
+                spec.prefetch(),
+                spec.priority(),
+                null,
+                new StreamOffset.At(resumePoint));
+    }
+
+    void onSubscribed(long leaderResumePoint) {
+        if (!subscribed) {
+            subscribed = true;
+            resumePoint = leaderResumePoint;
+            listener.onSubscribed(this);
+        } else if (!isStreamConsumer()) {
+            resumePoint = leaderResumePoint;
+        }
+    }
+
+    void onRejected(Reason reason, String message) {
+        String why = message.isEmpty() ? QueueRejections.notFound(queue).message() : message;
+        if (subscribed) {
+            onCancelled(why);
+        } else {
+            listener.onRejected(this, reason, why);
+        }
+    }
+
+    void onDelivered(Delivery delivery) {
+        if (isStreamConsumer()) {
+            resumePoint = delivery.sequence() + 1;
+        }
+        buffered.add(delivery);
+        forward();
+    }
+
+    void onAckTimeout(long sequence, long timeoutMs) {
+        listener.onAckTimeout(this, sequence, timeoutMs);
+    }
+
+    void onCancelled(String reason) {
+        buffered.clear();
+        if (!cancelled) {
+            listener.onCancelled(this, reason);
+        }
+    }
+
+    void onBatchEnd() {
+        if (needsFlush) {
+            needsFlush = false;
+            listener.onDeliveryBatchEnd();
+        }
+    }
+
+    private void forward() {
+        DeliveryWindow window = spec.window();
+        for (Delivery next = buffered.peek(); next != null; next = buffered.peek()) {
+            if (window != null && !window.tryAcquire(next.message().bodyBytes())) {
+                return;
+            }
+            buffered.remove();
+            forward(next);
+        }
+    }
+
+    private void forward(Delivery delivery) {
+        if (!spec.autoAck()) {
+            unacked.add(delivery.sequence());
+        }
+        if (isStreamConsumer()) {
+            nextOffset = delivery.sequence() + 1;
+        }
+        needsFlush = true;
+        listener.onDelivery(this, delivery);
+        forwardedBytes += RemoteDeliveryWindow.cost(delivery.message().bodyBytes());
+        if (forwardedBytes >= RemoteDeliveryWindow.MAX_BYTES / 4) {
+            channel.send(new SessionRequest.Credit(number, forwardedBytes));
+            forwardedBytes = 0;
+        }
+    }
+
+    // --- from the client -------------------------------------------------------------------------
+
+    @Override
+    public QueueView queue() {
+        return queue;
+    }
+
+    @Override
+    public long nextOffset() {
+        return nextOffset;
+    }
+
+    /// A transaction has settled it, or given it back.
+    void onCommitted(long sequence) {
+        unacked.remove(sequence);
+        releaseIfDone();
+    }
+
+    private void releaseIfDone() {
+        if (cancelled && unacked.isEmpty()) {
+            onReleased.run();
+        }
+    }
+
+    @Override
+    public void settle(long first, long last, Settlement settlement) {
+        settle(new long[] {first, last}, settlement);
+    }
+
+    @Override
+    public void settle(long[] ranges, Settlement settlement) {
+        long[] settled = unacked.settle(ranges, settlement);
+        if (settled.length > 0) {
+            channel.send(new SessionRequest.Settle(number, settlement, settled));
+            releaseIfDone();
+        }
+    }
+
+    @Override
+    public void onWindowOpened() {
+        forward();
+        onBatchEnd();
+    }
+
+    @Override
+    public void claimWindowCredit(Runnable then) {
+        onWindowOpened();
+        then.run();
+    }
+
+    @Override
+    public void cancel(Runnable done) {
+        channel.call(
+                call -> new SessionRequest.Cancel(call, number),
+                response -> {
+                    drainBuffer();
+                    cancelled = true;
+                    releaseIfDone();
+                    done.run();
+                },
+                () -> {
+                    buffered.clear();
+                    cancelled = true;
+                    releaseIfDone();
+                    done.run();
+                });
+    }
+
+    /// What the client was not told of goes back; of what needs no acknowledgement there is nothing else than to tell it.
+    private void drainBuffer() {
+        if (spec.autoAck()) {
+            List.copyOf(buffered).forEach(this::forward);
+            onBatchEnd();
+        } else if (!buffered.isEmpty()) {
+            long[] ranges = new long[2 * buffered.size()];
+            int index = 0;
+            for (Delivery delivery : buffered) {
+                ranges[index++] = delivery.sequence();
+                ranges[index++] = delivery.sequence();
+            }
+            channel.send(new SessionRequest.Settle(number, Settlement.REQUEUE, ranges));
+        }
+        buffered.clear();
+    }
+}

@@ -1,0 +1,374 @@
+package io.mainstay.messaging.queue.remote;
+
+import io.mainstay.common.Check;
+import io.mainstay.kernel.group.Durability;
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.QueueConsumer;
+import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
+import io.mainstay.messaging.api.QueueSession.CountOutcome;
+import io.mainstay.messaging.api.QueueSession.GetOutcome;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
+import io.mainstay.messaging.api.QueueStats;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
+import io.mainstay.messaging.queue.leader.CommitResult;
+import io.mainstay.messaging.queue.leader.StreamReplicaSession;
+import io.mainstay.messaging.queue.leader.QueueDispatcher;
+import io.mainstay.messaging.queue.leader.LeaderSession;
+import io.mainstay.messaging.queue.leader.QueueRejections;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
+
+/// [LeaderSession] for a raft group that another node leads, and the next one after that: consumers go on there with what they have in hand. Streams are read here, where this node
+/// has a copy of them.
+final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener, FailoverConsumer.Owner {
+
+    private final RemoteSessionManager manager;
+    private final LeaderChannel channel;
+    private final Map<Long, RemoteConsumer> consumers = new ConcurrentHashMap<>();
+    private final AtomicLong lastConsumer = new AtomicLong();
+
+    /// Those with something new.
+    private final Set<RemoteConsumer> notified = new LinkedHashSet<>();
+
+    /// By queue: what was taken one by one. Event loop only.
+    private final Map<Long, ClientUnacked> unackedGets = new LinkedHashMap<>();
+
+    private final RemoteCommitSender commitSender;
+    private final CommitSequencer commits;
+    private final int group;
+    private final Executor executor;
+
+    /// For readers of streams; made for the first one. Event loop only.
+    private @Nullable StreamReplicaSession replicaSession;
+
+    RemoteQueueSession(RemoteSessionManager manager, int group, Executor executor) {
+        this.manager = manager;
+        this.group = group;
+        this.executor = executor;
+        this.channel = new LeaderChannel(manager, group, executor, this);
+        this.commitSender = new RemoteCommitSender(channel, manager::revision);
+        this.commits = new CommitSequencer(commitSender, manager::nextId, this::onCommitted);
+    }
+
+    LeaderChannel channel() {
+        return channel;
+    }
+
+    /// These were taken one by one at this node itself, before the line was open.
+    void adoptUnacked(long queue, ClientUnacked unacked) {
+        unackedGets.put(queue, unacked);
+    }
+
+    // --- asking ----------------------------------------------------------------------------------
+
+    @Override
+    public QueueConsumer consume(QueueView queue, ConsumerSpec spec, DeliveryListener listener) {
+        StreamReplicaSession local = queue.type() == QueueView.Type.STREAM ? replicaSession() : null;
+        return local == null
+                ? consumeOnLeader(queue, spec, listener, null)
+                : new FailoverConsumer(
+                        this, reader -> local.read(queue, spec, reader), queue, spec, listener);
+    }
+
+    private @Nullable StreamReplicaSession replicaSession() {
+        QueueDispatcher replica = manager.localReplica(group);
+        if (replicaSession == null && replica != null) {
+            replicaSession = new StreamReplicaSession(replica, executor);
+        }
+        return replicaSession;
+    }
+
+    /// This node's copy of the stream is none to read from: the reader goes on at the leader.
+    @Override
+    public boolean tryFailOver(FailoverConsumer reader) {
+        reader.failOverTo(this);
+        return true;
+    }
+
+    @Override
+    public void release(FailoverConsumer reader) {}
+
+    /// As [#consume], at the leader in any case.
+    ///
+    /// @param earlier of one that was subscribed before at this node itself
+    QueueConsumer consumeOnLeader(
+            QueueView queue,
+            ConsumerSpec spec,
+            DeliveryListener listener,
+            RemoteConsumer.@Nullable PriorState prior) {
+        long number = lastConsumer.incrementAndGet();
+        RemoteConsumer consumer =
+                new RemoteConsumer(channel, () -> forget(number), number, queue, spec, listener, prior);
+        consumers.put(number, consumer);
+        consumer.subscribe();
+        return consumer;
+    }
+
+    /// Any thread.
+    private void subscribe(RemoteConsumer consumer) {
+        channel.execute(
+                () -> {
+                    if (consumers.containsKey(consumer.number()) && channel.isOpen()) {
+                        consumer.subscribe();
+                    }
+                });
+    }
+
+    private void forget(long consumer) {
+        if (consumers.remove(consumer) != null) {
+            channel.send(new SessionRequest.Forget(consumer));
+        }
+    }
+
+    /// They may be on their way to the leader, or not have left.
+    @Override
+    public boolean awaitsPendingPublishes() {
+        return false;
+    }
+
+    @Override
+    public void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done) {
+        call(
+                queue,
+                call -> new SessionRequest.Get(call, queue.id(), autoAck),
+                response -> done.accept(toGetOutcome(queue, autoAck, (SessionResponse.Got) response)),
+                rejected -> done.accept(new GetOutcome.Failed(rejected.reason(), rejected.message())));
+    }
+
+    private GetOutcome toGetOutcome(QueueView queue, boolean autoAck, SessionResponse.Got response) {
+        Delivery delivery = response.delivery();
+        if (delivery == null) {
+            return new GetOutcome.Empty();
+        }
+        if (!autoAck) {
+            unackedGets.computeIfAbsent(queue.id(), id -> new ClientUnacked()).add(delivery.sequence());
+        }
+        return new GetOutcome.Fetched(delivery, response.readyLeft());
+    }
+
+    @Override
+    public void settleGot(QueueView queue, long[] sequences, Settlement settlement) {
+        ClientUnacked unacked = unackedGets.get(queue.id());
+        if (unacked != null) {
+            long[] ranges = new long[2 * sequences.length];
+            for (int i = 0; i < ranges.length; i++) {
+                ranges[i] = sequences[i / 2];
+            }
+            unacked.settle(ranges, settlement);
+            channel.send(new SessionRequest.SettleGot(queue.id(), settlement, sequences));
+        }
+    }
+
+    @Override
+    public void peek(
+            QueueView queue,
+            int max,
+            long maxBytes,
+            Consumer<List<Delivery>> done,
+            Consumer<Rejected> failed) {
+        call(
+                queue,
+                call -> new SessionRequest.Peek(call, queue.id(), max, maxBytes),
+                response -> done.accept(((SessionResponse.Peeked) response).deliveries()),
+                failed);
+    }
+
+    @Override
+    public void purge(QueueView queue, Consumer<CountOutcome> done) {
+        callForCount(queue, call -> new SessionRequest.Purge(call, queue.id()), done);
+    }
+
+    @Override
+    public void checkDelete(
+            QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
+        callForCount(queue, call -> new SessionRequest.CheckDelete(call, queue.id(), ifUnused, ifEmpty), done);
+    }
+
+    private void callForCount(QueueView queue, LongFunction<SessionRequest> request, Consumer<CountOutcome> done) {
+        call(
+                queue,
+                request,
+                response -> done.accept(new CountOutcome.Done(((SessionResponse.Counted) response).messages())),
+                rejected ->
+                        done.accept(new CountOutcome.Rejected(rejected.reason(), rejected.message())));
+    }
+
+    @Override
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
+        call(
+                queue,
+                call -> new SessionRequest.Inspect(call, queue.id()),
+                response -> done.accept(((SessionResponse.Stats) response).stats()),
+                failed);
+    }
+
+    private void call(
+            QueueView queue,
+            LongFunction<SessionRequest> request,
+            Consumer<SessionResponse.CallResponse> done,
+            Consumer<Rejected> rejected) {
+        channel.call(
+                request,
+                response -> {
+                    if (!(response instanceof SessionResponse.Rejected(long _, Reason reason, String message))) {
+                        done.accept(response);
+                    } else if (reason != Reason.NOT_FOUND
+                            || !manager.retryIfQueueExists(queue.id(), () -> call(queue, request, done, rejected))) {
+                        rejected.accept(
+                                message.isEmpty()
+                                        ? QueueRejections.notFound(queue)
+                                        : new Rejected(reason, message));
+                    }
+                },
+                () -> rejected.accept(QueueRejections.unreachable(queue)));
+    }
+
+    @Override
+    public void commit(
+            List<TargetedMessage> messages,
+            List<PendingSettlement> settles,
+            Durability durability,
+            Consumer<CommitResult> done) {
+        commits.add(new CommitSequencer.Step(messages, settles, durability), done);
+    }
+
+    /// For who numbers transactions itself.
+    CommitSequencer.Transport commitTransport() {
+        return commitSender;
+    }
+
+    /// A transaction has settled that, or given it back.
+    void onCommitted(PendingSettlement settled) {
+        QueueConsumer source = settled.consumer();
+        if (RemoteCommitSender.unwrap(source) instanceof RemoteConsumer consumer) {
+            consumer.onCommitted(settled.sequence());
+        } else if (source != null) {
+            // It reads a stream at this node, and nobody else knows of it.
+            source.settle(settled.sequence(), settled.sequence(), settled.settlement());
+        } else {
+            ClientUnacked unacked = unackedGets.get(settled.queue().id());
+            if (unacked != null) {
+                unacked.remove(settled.sequence());
+            }
+        }
+    }
+
+    @Override
+    public void close(Runnable done) {
+        if (replicaSession != null) {
+            replicaSession.close();
+        }
+        if (!channel.isOpen()) {
+            channel.abandon();
+            done.run();
+            return;
+        }
+        channel.callOnce(
+                SessionRequest.Close::new,
+                response -> {
+                    channel.close();
+                    done.run();
+                },
+                () -> {
+                    channel.abandon();
+                    done.run();
+                });
+    }
+
+    // --- hearing ---------------------------------------------------------------------------------
+
+    @Override
+    public void onOpened() {
+        consumers.values().forEach(RemoteConsumer::subscribe);
+        unackedGets.forEach(
+                (queue, unacked) -> {
+                    if (!unacked.isEmpty()) {
+                        channel.send(new SessionRequest.RestoreUnacked(queue, unacked.unackedRanges()));
+                    }
+                    long[] acknowledged = unacked.recentAckRanges();
+                    if (acknowledged.length > 0) {
+                        channel.send(new SessionRequest.SettleGot(queue, Settlement.ACK, expandRanges(acknowledged)));
+                    }
+                });
+    }
+
+    private static long[] expandRanges(long[] ranges) {
+        LongStream.Builder all = LongStream.builder();
+        for (int i = 0; i < ranges.length; i += 2) {
+            LongStream.rangeClosed(ranges[i], ranges[i + 1]).forEach(all);
+        }
+        return all.build().toArray();
+    }
+
+    @Override
+    public void onResponse(SessionResponse response) {
+        switch (response) {
+            case SessionResponse.Subscribed(long number, long resumePoint) ->
+                    dispatch(number, consumer -> consumer.onSubscribed(resumePoint));
+            case SessionResponse.NotSubscribed(long number, Reason reason, String message) -> {
+                RemoteConsumer rejected = consumers.get(number);
+                if (rejected != null
+                        && (reason != Reason.NOT_FOUND
+                                || !manager.retryIfQueueExists(rejected.queue().id(), () -> subscribe(rejected)))) {
+                    consumers.remove(number);
+                    rejected.onRejected(reason, message);
+                }
+            }
+            case SessionResponse.Delivered(long number, Delivery delivery) ->
+                    dispatch(number, consumer -> consumer.onDelivered(delivery));
+            case SessionResponse.Cancelled(long number, String why) -> {
+                RemoteConsumer cancelled = consumers.remove(number);
+                if (cancelled != null) {
+                    cancelled.onCancelled(why);
+                }
+            }
+            case SessionResponse.TimedOut(long number, long sequence, long timeoutMs) ->
+                    dispatch(number, consumer -> consumer.onAckTimeout(sequence, timeoutMs));
+            case SessionResponse.NotLeader _, SessionResponse.Proposed _, SessionResponse.CallResponse _ ->
+                    throw new Check.InvariantViolation("a session is told " + response);
+        }
+    }
+
+    private void dispatch(long number, Consumer<RemoteConsumer> event) {
+        RemoteConsumer consumer = consumers.get(number);
+        if (consumer != null) {
+            event.accept(consumer);
+            notified.add(consumer);
+        }
+    }
+
+    @Override
+    public void onBatchEnd() {
+        notified.forEach(RemoteConsumer::onBatchEnd);
+        notified.clear();
+    }
+
+    /// Consumers wait as long as it takes; who wants to be one now is refused.
+    @Override
+    public void onLeaderTimeout() {
+        consumers.forEach(
+                (number, consumer) -> {
+                    if (!consumer.isSubscribed() && consumers.remove(number) != null) {
+                        Rejected reason = QueueRejections.unreachable(consumer.queue());
+                        consumer.onRejected(reason.reason(), reason.message());
+                    }
+                });
+    }
+}

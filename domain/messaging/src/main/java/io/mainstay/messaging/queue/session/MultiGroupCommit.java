@@ -1,0 +1,154 @@
+package io.mainstay.messaging.queue.session;
+
+import io.mainstay.kernel.group.Durability;
+import io.mainstay.messaging.api.QueueSession.Transaction;
+import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
+import io.mainstay.messaging.queue.ingress.PublishTargets;
+import io.mainstay.messaging.queue.leader.CommitResult;
+import io.mainstay.messaging.queue.leader.LeaderSession;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/// A transaction: one step for each raft group that it touches.
+///
+/// If a node fails in between, some steps are done and others are not. So nothing is settled before the messages of all other groups are stored: what was taken comes
+/// again then, and what was made of it may be there twice, but is never missing.
+final class MultiGroupCommit {
+
+    private final IntFunction<LeaderSession> leaders;
+    private final Consumer<Runnable> eventLoop;
+    private final Consumer<Boolean> done;
+
+    /// By raft group.
+    private final Map<Integer, Step> steps = new TreeMap<>();
+
+    /// A step is not done, or a full queue did not take a message.
+    private final AtomicBoolean failed = new AtomicBoolean();
+
+    private static final class Step {
+        final List<TargetedMessage> messages;
+        final List<Transaction.PendingSettlement> settles;
+
+        /// That of the part that asks for most.
+        Durability durability;
+
+        Step() {
+            this(new ArrayList<>(), new ArrayList<>(), Durability.LEADER_MEMORY);
+        }
+
+        Step(List<TargetedMessage> messages, List<Transaction.PendingSettlement> settles, Durability durability) {
+            this.messages = messages;
+            this.settles = settles;
+            this.durability = durability;
+        }
+    }
+
+    /// @param leaders the session's, by raft group
+    /// @param loop the session's event loop; one that has ended does nothing more, and what was taken comes back
+    /// @param done told there whether all of it is done
+    MultiGroupCommit(
+            IntFunction<LeaderSession> leaders,
+            Transaction transaction,
+            Consumer<Runnable> eventLoop,
+            Consumer<Boolean> done) {
+        this.leaders = leaders;
+        this.eventLoop = eventLoop;
+        this.done = done;
+        for (Transaction.PendingPublish item : transaction.publishes()) {
+            PublishTargets.split(item.message(), item.targets()).forEach(this::add);
+        }
+        for (Transaction.PendingSettlement item : transaction.settlements()) {
+            Step step = step(item.queue().group());
+            step.settles.add(item);
+            if (item.queue().durable()) {
+                step.durability = Durability.QUORUM_FSYNC;
+            }
+        }
+    }
+
+    private void add(PublishTargets.Part part) {
+        Step step = step(part.group());
+        step.messages.add(
+                new TargetedMessage(
+                        part.message(), PublishTargets.of(part.queues(), part.message().priority())));
+        if (PublishTargets.durability(part.message(), part.queues()) != Durability.LEADER_MEMORY) {
+            step.durability = Durability.QUORUM_FSYNC;
+        }
+    }
+
+    private Step step(int group) {
+        return steps.computeIfAbsent(group, id -> new Step());
+    }
+
+    void start() {
+        if (steps.isEmpty()) {
+            eventLoop.accept(() -> done.accept(true));
+            return;
+        }
+        if (steps.size() == 1) {
+            run(steps, applied -> done.accept(applied && !failed.get()));
+            return;
+        }
+        Map<Integer, Step> settling = new TreeMap<>();
+        steps.forEach(
+                (group, step) -> {
+                    if (!step.settles.isEmpty()) {
+                        settling.put(group, step);
+                    }
+                });
+        Map<Integer, Step> storing = new TreeMap<>(steps);
+        if (settling.size() == 1) {
+            // Its messages are stored with what is settled there, in one piece.
+            storing.keySet().removeAll(settling.keySet());
+        } else {
+            settling.replaceAll((group, step) -> new Step(List.of(), step.settles, step.durability));
+            storing.replaceAll((group, step) -> new Step(step.messages, List.of(), step.durability));
+            storing.values().removeIf(step -> step.messages.isEmpty());
+        }
+        run(
+                storing,
+                stored -> {
+                    if (stored) {
+                        run(settling, settled -> done.accept(settled && !failed.get()));
+                    } else {
+                        done.accept(false);
+                    }
+                });
+    }
+
+    /// @param then told on the session's event loop whether all is done but for what full queues did not take
+    private void run(Map<Integer, Step> groupSteps, Consumer<Boolean> callback) {
+        if (groupSteps.isEmpty()) {
+            callback.accept(true);
+            return;
+        }
+        AtomicInteger remaining = new AtomicInteger(groupSteps.size());
+        AtomicBoolean allApplied = new AtomicBoolean(true);
+        groupSteps.forEach(
+                (group, step) ->
+                        leaders.apply(group)
+                                .commit(
+                                        step.messages,
+                                        step.settles,
+                                        step.durability,
+                                        result -> {
+                                            if (result != CommitResult.DONE) {
+                                                failed.set(true);
+                                            }
+                                            if (result != CommitResult.DONE
+                                                    && result != CommitResult.REJECTED) {
+                                                allApplied.set(false);
+                                            }
+                                            if (remaining.decrementAndGet() == 0) {
+                                                eventLoop.accept(() -> callback.accept(allApplied.get()));
+                                            }
+                                        }));
+    }
+}

@@ -1,0 +1,260 @@
+package io.mainstay.messaging.queue.session;
+
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.OutgoingMessage;
+import io.mainstay.messaging.api.QueueConsumer;
+import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueStats;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.queue.flow.PublisherThrottle;
+import io.mainstay.messaging.queue.ingress.QueueIngress;
+import io.mainstay.messaging.queue.ingress.PublishSink;
+import io.mainstay.messaging.queue.ingress.PublishTargets;
+import io.mainstay.messaging.queue.leader.CompletionCountdown;
+import io.mainstay.messaging.queue.leader.LeaderSession;
+
+import org.agrona.collections.Int2ObjectHashMap;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+
+/// [QueueSession] at the connection: publishes go to the [Ingress] of their raft groups, everything else to a [LeaderSession] for each. Event loop only.
+public final class RoutingQueueSession implements QueueSession, PublishSink {
+
+    /// What a message takes beside its body and its properties, for the connection's limit.
+    private static final int OVERHEAD_BYTES = 256;
+
+    private final QueueGroupAccess groups;
+    private final Executor executor;
+
+    /// By raft group; made when the group is used first.
+    private final Int2ObjectHashMap<GroupRoute> routesByGroup = new Int2ObjectHashMap<>();
+
+    /// The same in the order in which they were made.
+    private final List<GroupRoute> routes = new ArrayList<>();
+
+    private final PublisherThrottle throttle;
+    private boolean hasConsumed;
+    private long inFlightBytes;
+    private boolean closed;
+
+    public RoutingQueueSession(QueueGroupAccess groups, Executor executor) {
+        this.groups = groups;
+        this.executor = executor;
+        this.throttle = new PublisherThrottle(groups.throttledQueues());
+    }
+
+    /// The ways to one raft group.
+    private static final class GroupRoute {
+        final QueueIngress ingress;
+        final LeaderSession leader;
+        boolean unflushed;
+
+        GroupRoute(QueueIngress ingress, LeaderSession leader) {
+            this.ingress = ingress;
+            this.leader = leader;
+        }
+    }
+
+    private GroupRoute route(int group) {
+        GroupRoute known = routesByGroup.get(group);
+        if (known != null) {
+            return known;
+        }
+        GroupRoute created = new GroupRoute(groups.ingress(group), groups.openLeaderSession(group, executor));
+        routesByGroup.put(group, created);
+        routes.add(created);
+        return created;
+    }
+
+    private LeaderSession leader(QueueView queue) {
+        return route(queue.group()).leader;
+    }
+
+    @Override
+    public Executor executor() {
+        return executor;
+    }
+
+    @Override
+    public void publish(
+            OutgoingMessage message,
+            List<QueueView> targets,
+            PublishListener listener,
+            long sequence) {
+        throttle.onPublish(targets);
+        if (PublishTargets.isSinglePart(targets)) {
+            send(targets.getFirst().group(), message, targets, listener, sequence);
+            return;
+        }
+        List<PublishTargets.Part> parts = PublishTargets.split(message, targets);
+        PublishOutcomeAggregator aggregator = new PublishOutcomeAggregator(listener, parts.size());
+        parts.forEach(part -> send(part.group(), part.message(), part.queues(), aggregator, sequence));
+    }
+
+    private void send(
+            int group,
+            OutgoingMessage message,
+            List<QueueView> queues,
+            PublishListener listener,
+            long sequence) {
+        GroupRoute route = route(group);
+        route.unflushed = true;
+        int bytes =
+                route.ingress.publish(
+                        message,
+                        PublishTargets.of(queues, message.priority()),
+                        PublishTargets.durability(message, queues),
+                        this,
+                        listener,
+                        sequence);
+        inFlightBytes += bytes + OVERHEAD_BYTES;
+    }
+
+    @Override
+    public void onPublishCompleted(
+            PublishListener listener, long sequence, int bytes, PublishOutcome outcome) {
+        inFlightBytes -= bytes + OVERHEAD_BYTES;
+        if (!closed) {
+            listener.onPublishOutcome(sequence, outcome);
+        }
+    }
+
+    @Override
+    public void flush() {
+        for (int i = 0; i < routes.size(); i++) {
+            GroupRoute route = routes.get(i);
+            if (route.unflushed) {
+                route.unflushed = false;
+                route.ingress.flush();
+            }
+        }
+    }
+
+    @Override
+    public long pendingBytes() {
+        return inFlightBytes;
+    }
+
+    @Override
+    public long leaderlessMs() {
+        long longest = 0;
+        for (GroupRoute route : routes) {
+            longest = Math.max(longest, route.ingress.log().leaderlessMs());
+        }
+        return longest;
+    }
+
+    @Override
+    public boolean isThrottled() {
+        return !hasConsumed && throttle.isThrottled(groups.monotonicMs());
+    }
+
+    @Override
+    public QueueConsumer consume(QueueView queue, ConsumerSpec spec, DeliveryListener listener) {
+        hasConsumed = true;
+        return leader(queue).consume(queue, spec, listener);
+    }
+
+    @Override
+    public void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done) {
+        LeaderSession leader = leader(queue);
+        if (leader.awaitsPendingPublishes()) {
+            leader.get(queue, autoAck, done);
+        } else {
+            afterPublishes(queue, session -> session.get(queue, autoAck, done));
+        }
+    }
+
+    @Override
+    public void settleFetched(QueueView queue, long[] sequences, Settlement settlement) {
+        leader(queue).settleGot(queue, sequences, settlement);
+    }
+
+    @Override
+    public void peek(
+            QueueView queue,
+            int max,
+            long maxBytes,
+            Consumer<List<Delivery>> done,
+            Consumer<Rejected> failed) {
+        afterPublishes(queue, leader -> leader.peek(queue, max, maxBytes, done, failed));
+    }
+
+    @Override
+    public void purge(QueueView queue, Consumer<CountOutcome> done) {
+        afterPublishes(queue, leader -> leader.purge(queue, done));
+    }
+
+    @Override
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
+        afterPublishes(queue, leader -> leader.inspect(queue, done, failed));
+    }
+
+    @Override
+    public void delete(
+            QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
+        afterPublishes(
+                queue,
+                leader ->
+                        leader.checkDelete(
+                                queue, ifUnused, ifEmpty, outcome -> delete(queue, outcome, done)));
+    }
+
+    private void delete(QueueView queue, CountOutcome allowed, Consumer<CountOutcome> done) {
+        switch (allowed) {
+            case CountOutcome.Done(long messages) ->
+                    groups.deleteQueue(
+                            queue, outcome -> execute(() -> done.accept(toCountOutcome(outcome, messages))));
+            case CountOutcome.Rejected(Reason reason, String message) ->
+                    done.accept(reason == Reason.NOT_FOUND ? new CountOutcome.Done(0) : allowed);
+        }
+    }
+
+    private static CountOutcome toCountOutcome(TopologyOutcome outcome, long messages) {
+        return switch (outcome) {
+            case TopologyOutcome.Done deleted -> new CountOutcome.Done(messages);
+            case TopologyOutcome.Rejected(Reason reason, String message) ->
+                    new CountOutcome.Rejected(reason, message);
+            case TopologyOutcome.Unknown(String message) ->
+                    new CountOutcome.Rejected(Reason.UNAVAILABLE, message);
+        };
+    }
+
+    @Override
+    public void commit(Transaction transaction, Consumer<Boolean> done) {
+        new MultiGroupCommit(group -> route(group).leader, transaction, this::execute, done).start();
+    }
+
+    /// Asks when what was published before is in its queues, whoever published it.
+    private void afterPublishes(QueueView queue, Consumer<LeaderSession> request) {
+        GroupRoute route = route(queue.group());
+        if (!route.ingress.awaitPendingPublishes(() -> request.accept(route.leader))) {
+            request.accept(route.leader);
+        }
+    }
+
+    private void execute(Runnable event) {
+        try {
+            executor.execute(event);
+        } catch (RejectedExecutionException e) {
+            // The event loop has ended, and its connections with it.
+        }
+    }
+
+    @Override
+    public void close(Runnable done) {
+        closed = true;
+        flush();
+        CompletionCountdown countdown = new CompletionCountdown(() -> execute(done));
+        routes.forEach(route -> route.leader.close(countdown.addTask()));
+        countdown.countDown();
+    }
+}

@@ -1,0 +1,52 @@
+package io.mainstay.messaging.queue.state;
+
+import io.mainstay.kernel.blocks.BlockStore;
+import io.mainstay.kernel.timer.Timers;
+import io.mainstay.messaging.queue.state.QueueSnapshot.Writer;
+
+import java.nio.ByteBuffer;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+
+/// The bytes of what waits at delayed exchanges, in order of id, behind everything else of the snapshot.
+///
+/// ```
+/// count | for each: id, messages, bytes, stored bytes, messages with a large body, their timers
+/// ```
+/// All numbers are longs.
+final class DelayedExchangeSnapshot {
+
+    private DelayedExchangeSnapshot() {}
+
+    static void write(TreeMap<Long, DelayedExchangeState> delays, Writer out, boolean byHandle) {
+        out.put(delays.size());
+        for (DelayedExchangeState state : delays.values()) {
+            out.put(state.id);
+            out.put(state.messages());
+            out.put(state.bytes());
+            out.put(state.storedBytes());
+            out.put(state.largeMessages());
+            state.timers.write(out::put, byHandle);
+        }
+    }
+
+    /// Of a snapshot that was written before there were delayed exchanges, nothing.
+    static void read(
+            ByteBuffer in,
+            TreeMap<Long, DelayedExchangeState> delays,
+            Timers.Sizing shape,
+            LongFunction<BlockStore> stores,
+            ChunkedBodyIndex large) {
+        for (long left = in.getLong(); left > 0; left--) {
+            long id = in.getLong();
+            long messages = in.getLong();
+            long bytes = in.getLong();
+            long stored = in.getLong();
+            long largeMessages = in.getLong();
+            DelayedExchangeState state =
+                    new DelayedExchangeState(id, Timers.read(in, stores.apply(id), shape), large);
+            state.restoreCounts(messages, bytes, stored, largeMessages);
+            delays.put(id, state);
+        }
+    }
+}

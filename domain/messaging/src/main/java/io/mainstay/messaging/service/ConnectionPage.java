@@ -1,0 +1,223 @@
+package io.mainstay.messaging.service;
+
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
+import io.mainstay.messaging.api.ClientConnections.ClientConnection;
+import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
+import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
+import io.mainstay.messaging.topology.command.TopologyFieldReader;
+import io.mainstay.messaging.topology.command.TopologyFieldWriter;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.TreeMap;
+
+/// Clients of a node, as it tells the others: some of them, sorted by id.
+///
+/// Lists end with a flag, as it is not known beforehand how much of them has room.
+///
+/// @param more whether there are others behind the last one
+record ConnectionPage(List<ConnectionSnapshot> clients, boolean more) {
+
+    /// Connections that are looked at for one answer: about as many as have room.
+    private static final int MAX_CONNECTIONS = 1_000;
+
+    /// Beyond that no other connection begins.
+    private static final int PAGE_BYTES = 350 << 10;
+
+    /// Beyond that channels and consumers of a connection are left out.
+    private static final int CONNECTION_BYTES = 700 << 10;
+
+    /// Asks for clients behind an id; empty: from the first on.
+    static final RpcMethod<String, ConnectionPage> RPC =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MESSAGING_CLIENTS,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    new RpcMethod.Codec<>() {
+                        @Override
+                        public ByteBuffer write(String afterId) {
+                            return new TopologyFieldWriter(100).text(afterId).finish();
+                        }
+
+                        @Override
+                        public String read(ByteBuffer bytes) {
+                            return new TopologyFieldReader(bytes).text();
+                        }
+                    },
+                    new RpcMethod.Codec<>() {
+                        @Override
+                        public ByteBuffer write(ConnectionPage page) {
+                            return page.write();
+                        }
+
+                        @Override
+                        public ConnectionPage read(ByteBuffer bytes) {
+                            return ConnectionPage.read(new TopologyFieldReader(bytes));
+                        }
+                    });
+
+    /// One connection at one moment.
+    record ConnectionSnapshot(String id, ConnectionInfo info, List<ChannelInfo> channels) {}
+
+    /// The next ones behind an id, [#MOST] at most; what has no room in an answer is left for the next one when it is written.
+    static ConnectionPage after(String id, Iterable<ClientConnection> all) {
+        TreeMap<String, ClientConnection> next = new TreeMap<>();
+        boolean more = false;
+        for (ClientConnection connection : all) {
+            if (connection.id().compareTo(id) > 0) {
+                next.put(connection.id(), connection);
+                if (next.size() > MAX_CONNECTIONS) {
+                    next.pollLastEntry();
+                    more = true;
+                }
+            }
+        }
+        List<ConnectionSnapshot> clients = new ArrayList<>();
+        next.values()
+                .forEach(connection -> clients.add(new ConnectionSnapshot(connection.id(), connection.info(), connection.channels())));
+        return new ConnectionPage(clients, more);
+    }
+
+    private ByteBuffer write() {
+        TopologyFieldWriter out = new TopologyFieldWriter(4 << 10);
+        Iterator<ConnectionSnapshot> remaining = clients.iterator();
+        while (remaining.hasNext() && out.bytesWritten() < PAGE_BYTES) {
+            out.flag(true);
+            write(out, remaining.next());
+        }
+        out.flag(false).flag(remaining.hasNext() || more);
+        return out.finish();
+    }
+
+    private static ConnectionPage read(TopologyFieldReader in) {
+        List<ConnectionSnapshot> clients = new ArrayList<>();
+        while (in.flag()) {
+            clients.add(new ConnectionSnapshot(in.text(), readInfo(in), readChannels(in)));
+        }
+        return new ConnectionPage(clients, in.flag());
+    }
+
+    private static void write(TopologyFieldWriter out, ConnectionSnapshot snapshot) {
+        ConnectionInfo info = snapshot.info;
+        out.text(snapshot.id)
+                .text(info.name())
+                .text(info.user())
+                .text(info.vhost())
+                .text(info.protocol())
+                .text(info.authMechanism())
+                .flag(info.tls())
+                .text(info.peerHost())
+                .number(info.peerPort())
+                .text(info.host())
+                .number(info.port())
+                .number(info.channelMax())
+                .number(info.frameMax())
+                .number(info.heartbeatSeconds())
+                .number(info.connectedAtMs())
+                .text(info.state())
+                .table(info.clientProperties())
+                .number(info.bytesIn())
+                .number(info.bytesOut());
+        for (ChannelInfo channel : snapshot.channels) {
+            if (out.bytesWritten() > CONNECTION_BYTES) {
+                break;
+            }
+            out.flag(true);
+            write(out, channel);
+        }
+        out.flag(false);
+    }
+
+    private static ConnectionInfo readInfo(TopologyFieldReader in) {
+        return new ConnectionInfo(
+                in.text(),
+                in.text(),
+                in.text(),
+                in.text(),
+                in.text(),
+                in.flag(),
+                in.text(),
+                (int) in.number(),
+                in.text(),
+                (int) in.number(),
+                (int) in.number(),
+                in.number(),
+                (int) in.number(),
+                in.number(),
+                in.text(),
+                in.table(),
+                in.number(),
+                in.number());
+    }
+
+    private static void write(TopologyFieldWriter out, ChannelInfo channel) {
+        out.text(channel.name())
+                .number(channel.number())
+                .text(channel.state())
+                .flag(channel.confirm())
+                .flag(channel.transactional())
+                .number(channel.prefetch())
+                .number(channel.globalPrefetch())
+                .number(channel.unacked())
+                .number(channel.unconfirmed())
+                .number(channel.published())
+                .number(channel.delivered())
+                .number(channel.acked());
+        for (ConsumerInfo consumer : channel.consumers()) {
+            if (out.bytesWritten() > CONNECTION_BYTES) {
+                break;
+            }
+            out.flag(true)
+                    .text(consumer.tag())
+                    .text(consumer.queue())
+                    .flag(consumer.autoAck())
+                    .flag(consumer.exclusive())
+                    .number(consumer.prefetch())
+                    .flag(consumer.active())
+                    .number(consumer.nextOffset())
+                    .table(consumer.arguments());
+        }
+        out.flag(false);
+    }
+
+    private static List<ChannelInfo> readChannels(TopologyFieldReader in) {
+        List<ChannelInfo> channels = new ArrayList<>();
+        while (in.flag()) {
+            channels.add(
+                    new ChannelInfo(
+                            in.text(),
+                            (int) in.number(),
+                            in.text(),
+                            in.flag(),
+                            in.flag(),
+                            (int) in.number(),
+                            (int) in.number(),
+                            in.number(),
+                            in.number(),
+                            in.number(),
+                            in.number(),
+                            in.number(),
+                            readConsumers(in)));
+        }
+        return channels;
+    }
+
+    private static List<ConsumerInfo> readConsumers(TopologyFieldReader in) {
+        List<ConsumerInfo> consumers = new ArrayList<>();
+        while (in.flag()) {
+            consumers.add(
+                    new ConsumerInfo(
+                            in.text(),
+                            in.text(),
+                            in.flag(),
+                            in.flag(),
+                            (int) in.number(),
+                            in.flag(),
+                            in.number(),
+                            in.table()));
+        }
+        return consumers;
+    }
+}

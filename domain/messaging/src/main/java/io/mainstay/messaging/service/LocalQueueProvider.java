@@ -1,0 +1,47 @@
+package io.mainstay.messaging.service;
+
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.queue.ingress.QueueCommandLog;
+import io.mainstay.messaging.queue.leader.LocalQueueSession;
+import io.mainstay.messaging.queue.remote.ServedSessionManager;
+import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/// What other nodes may ask this one for.
+///
+/// @param topology as readers see it
+record LocalQueueProvider(HostedQueueGroups hosted, TopologyChangeNotifier topologyNotifier, Supplier<TopologyView> topology)
+        implements ServedSessionManager.Backend {
+
+    @Override
+    public boolean isLeader(int group) {
+        return hosted.isLeaderOf(group);
+    }
+
+    @Override
+    public boolean knowsQueues(int group, long newestQueue, long since) {
+        return newestQueue <= hosted.get(group).dispatcher().newestQueue()
+                || since <= topologyNotifier.revision();
+    }
+
+    @Override
+    public LocalQueueSession openLocalSession(int group, Executor executor) {
+        HostedQueueGroup hostedGroup = hosted.get(group);
+        return LocalQueueSession.resumable(hostedGroup.leaderIngress(), hostedGroup.dispatcher(), executor);
+    }
+
+    @Override
+    public QueueCommandLog log(int group) {
+        return hosted.get(group).leaderIngress().log();
+    }
+
+    @Override
+    public @Nullable QueueView queue(long id) {
+        return topology.get().queue(id);
+    }
+}

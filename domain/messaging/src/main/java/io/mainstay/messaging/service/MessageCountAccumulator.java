@@ -1,0 +1,78 @@
+package io.mainstay.messaging.service;
+
+import io.mainstay.messaging.api.MessageCounts;
+import io.mainstay.messaging.api.QueueDetails;
+import io.mainstay.messaging.api.QueueStats;
+import io.mainstay.messaging.api.QueueView;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+
+/// Adds up what queues count, turn by turn: so nothing is forgotten when a queue goes, however short it lived. Thread-safe; the numbers of one queue come in order.
+final class MessageCountAccumulator {
+
+    private final Map<QueueView.Type, Sums> sums = new EnumMap<>(QueueView.Type.class);
+
+    MessageCountAccumulator() {
+        for (QueueView.Type type : QueueView.Type.values()) {
+            sums.put(type, new Sums());
+        }
+    }
+
+    private static final class Sums {
+        final LongAdder published = new LongAdder();
+        final LongAdder delivered = new LongAdder();
+        final LongAdder acked = new LongAdder();
+        final LongAdder redelivered = new LongAdder();
+        final LongAdder duplicates = new LongAdder();
+        final LongAdder deliveredNoAck = new LongAdder();
+        final LongAdder got = new LongAdder();
+        final LongAdder gotNoAck = new LongAdder();
+        final LongAdder getEmpty = new LongAdder();
+
+        MessageCounts snapshot() {
+            return new MessageCounts(
+                    published.sum(),
+                    delivered.sum(),
+                    acked.sum(),
+                    redelivered.sum(),
+                    duplicates.sum(),
+                    deliveredNoAck.sum(),
+                    got.sum(),
+                    gotNoAck.sum(),
+                    getEmpty.sum());
+        }
+    }
+
+    /// @param type of the queue
+    /// @param before what the queue said last
+    void add(QueueView.Type type, QueueStats current, QueueStats previous) {
+        Sums totals = Objects.requireNonNull(sums.get(type));
+        add(totals.published, current.published(), previous.published());
+        add(totals.delivered, current.delivered(), previous.delivered());
+        add(totals.acked, current.acked(), previous.acked());
+        add(totals.redelivered, current.redelivered(), previous.redelivered());
+        add(totals.duplicates, current.duplicates(), previous.duplicates());
+        QueueDetails details = current.details();
+        QueueDetails previousDetails = previous.details();
+        add(totals.deliveredNoAck, details.deliveredNoAck(), previousDetails.deliveredNoAck());
+        add(totals.got, details.got(), previousDetails.got());
+        add(totals.gotNoAck, details.gotNoAck(), previousDetails.gotNoAck());
+        add(totals.getEmpty, details.getEmpty(), previousDetails.getEmpty());
+    }
+
+    /// A queue that is led anew begins to count anew.
+    private static void add(LongAdder sum, long current, long previous) {
+        if (current != previous) {
+            sum.add(current > previous ? current - previous : current);
+        }
+    }
+
+    Map<QueueView.Type, MessageCounts> snapshot() {
+        Map<QueueView.Type, MessageCounts> counts = new EnumMap<>(QueueView.Type.class);
+        sums.forEach((type, typeSums) -> counts.put(type, typeSums.snapshot()));
+        return counts;
+    }
+}

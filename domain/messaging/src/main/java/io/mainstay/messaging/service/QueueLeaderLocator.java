@@ -1,0 +1,68 @@
+package io.mainstay.messaging.service;
+
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.RaftGroup.GroupStatus;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.queue.leader.QueueDispatcher;
+import io.mainstay.messaging.queue.remote.QueueClusterView;
+import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/// Where this node finds queues that it may not have.
+final class QueueLeaderLocator implements QueueClusterView {
+
+    private final HostedQueueGroups hosted;
+    private final MessagingClusterView nodes;
+    private final Supplier<TopologyView> topology;
+    private final AtomicInteger roundRobin = new AtomicInteger();
+
+    QueueLeaderLocator(HostedQueueGroups hosted, MessagingClusterView nodes, Supplier<TopologyView> topology) {
+        this.hosted = hosted;
+        this.nodes = nodes;
+        this.topology = topology;
+    }
+
+    /// Of a group without a member here any node may know more.
+    @Override
+    public @Nullable Leader leader(int group) {
+        HostedQueueGroup hostedGroup = hosted.find(group);
+        if (hostedGroup != null) {
+            GroupStatus status = hostedGroup.group().status();
+            return status.leader() < 0 ? null : new Leader(status.leader(), status.term());
+        }
+        int hostNode = GroupKind.ownerNode(group);
+        if (hostNode > 0) {
+            return new Leader(hostNode, 0);
+        }
+        List<Integer> all = List.copyOf(nodes.all().get());
+        return all.isEmpty()
+                ? null
+                : new Leader(all.get(Math.floorMod(roundRobin.getAndIncrement(), all.size())), 0);
+    }
+
+    @Override
+    public boolean isReachable(int node) {
+        return nodes.reachable().test(node);
+    }
+
+    @Override
+    public long revision() {
+        return topology.get().revision();
+    }
+
+    @Override
+    public boolean hasQueue(long id) {
+        return topology.get().queue(id) != null;
+    }
+
+    @Override
+    public @Nullable QueueDispatcher localReplica(int group) {
+        HostedQueueGroup hostedGroup = hosted.find(group);
+        return hostedGroup == null ? null : hostedGroup.dispatcher();
+    }
+}

@@ -1,0 +1,158 @@
+package io.mainstay.messaging.service;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.messaging.api.ClientConnections;
+import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
+import io.mainstay.messaging.api.ClientConnections.ClientConnection;
+import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+
+/// Clients of other nodes: asked for when somebody looks, and closed there. Thread-safe.
+final class RemoteClientConnections {
+
+    /// @param channel 0: the whole connection
+    private record Close(String id, int channel, String reason) {}
+
+    private static final RpcMethod<Close, Boolean> CLOSE_RPC =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MESSAGING_CLOSE,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    new RpcMethod.Codec<>() {
+                        @Override
+                        public ByteBuffer write(Close close) {
+                            return new FieldWriter(300)
+                                    .text(close.id)
+                                    .number(close.channel)
+                                    .text(close.reason)
+                                    .finish();
+                        }
+
+                        @Override
+                        public Close read(ByteBuffer bytes) {
+                            FieldReader in = new FieldReader(bytes);
+                            return new Close(in.text(), (int) in.number(), in.text());
+                        }
+                    },
+                    RpcMethod.ACK);
+
+    private final PeerRpc rpc;
+    private final IntPredicate reachable;
+    private final IntFunction<String> nodeNames;
+
+    /// @param own clients of this node, of which others may ask
+    /// @param reached whether a node can be
+    /// @param names of nodes
+    RemoteClientConnections(PeerRpc rpc, ClientConnections local, IntPredicate reachable, IntFunction<String> nodeNames) {
+        this.rpc = rpc;
+        this.reachable = reachable;
+        this.nodeNames = nodeNames;
+        rpc.serve(
+                ConnectionPage.RPC,
+                (node, afterId, done) -> done.accept(ConnectionPage.after(afterId, local.connections())));
+        rpc.serve(
+                CLOSE_RPC,
+                (node, close, done) -> {
+                    close(local, close);
+                    done.accept(true);
+                });
+    }
+
+    private static void close(ClientConnections local, Close close) {
+        ClientConnection connection = local.connection(close.id);
+        if (connection != null && close.channel == 0) {
+            connection.close(close.reason);
+        } else if (connection != null) {
+            connection.closeChannel(close.channel, close.reason);
+        }
+    }
+
+    /// Those of all other nodes that answer, by node.
+    CompletableFuture<List<ClientConnection>> fetchAll() {
+        CompletableFuture<List<ClientConnection>> all =
+                CompletableFuture.completedFuture(List.of());
+        for (int node :
+                rpc.transport().others().stream().filter(reachable::test).sorted().toList()) {
+            CompletableFuture<List<ClientConnection>> nodeConnections = new CompletableFuture<>();
+            fetchPage(node, "", new ArrayList<>(), nodeConnections);
+            all = all.thenCombine(nodeConnections, RemoteClientConnections::concat);
+        }
+        return all;
+    }
+
+    private static List<ClientConnection> concat(
+            List<ClientConnection> first, List<ClientConnection> second) {
+        List<ClientConnection> both = new ArrayList<>(first);
+        both.addAll(second);
+        return both;
+    }
+
+    private void fetchPage(
+            int node,
+            String afterId,
+            List<ClientConnection> collected,
+            CompletableFuture<List<ClientConnection>> done) {
+        rpc.call(
+                node,
+                ConnectionPage.RPC,
+                afterId,
+                response -> {
+                    response.ifPresent(
+                            page -> page.clients().forEach(snapshot -> collected.add(new RemoteConnection(node, snapshot))));
+                    if (response.isPresent() && response.get().more()) {
+                        fetchPage(node, response.get().clients().getLast().id(), collected, done);
+                    } else {
+                        done.complete(collected);
+                    }
+                });
+    }
+
+    /// A connection to another node, as it was there.
+    private final class RemoteConnection implements ClientConnection {
+        private final int nodeId;
+        private final ConnectionPage.ConnectionSnapshot snapshot;
+
+        RemoteConnection(int nodeId, ConnectionPage.ConnectionSnapshot snapshot) {
+            this.nodeId = nodeId;
+            this.snapshot = snapshot;
+        }
+
+        @Override
+        public String id() {
+            return snapshot.id();
+        }
+
+        @Override
+        public String node() {
+            return nodeNames.apply(nodeId);
+        }
+
+        @Override
+        public ConnectionInfo info() {
+            return snapshot.info();
+        }
+
+        @Override
+        public List<ChannelInfo> channels() {
+            return snapshot.channels();
+        }
+
+        @Override
+        public void close(String reason) {
+            closeChannel(0, reason);
+        }
+
+        @Override
+        public void closeChannel(int number, String reason) {
+            rpc.call(nodeId, CLOSE_RPC, new Close(snapshot.id(), number, reason), ack -> {});
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.mainstay.messaging.service;
+
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.messaging.api.QueueStats;
+import io.mainstay.messaging.queue.remote.QueueStatsPage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/// Numbers of queues as other nodes know them, some seconds old. Thread-safe.
+final class RemoteQueueStatsCache {
+
+    private final PeerRpc rpc;
+    private final RpcMethod<Long, QueueStatsPage> rpcType;
+
+    /// By node; each replaced as a whole.
+    private final Map<Integer, Map<Long, QueueStats>> byNode = new ConcurrentHashMap<>();
+
+    /// @param kind which numbers
+    /// @param own what this node tells of them, by id
+    RemoteQueueStatsCache(
+            PeerRpc rpc,
+            RpcMethod<Long, QueueStatsPage> rpcType,
+            Supplier<SortedMap<Long, QueueStats>> localStats) {
+        this.rpc = rpc;
+        this.rpcType = rpcType;
+        rpc.serve(
+                rpcType, (node, afterId, done) -> done.accept(QueueStatsPage.of(localStats.get(), afterId)));
+    }
+
+    /// Asks all others; called every some seconds.
+    void refresh() {
+        byNode.keySet().retainAll(rpc.transport().others());
+        rpc.transport().others().forEach(node -> fetchPage(node, -1, new TreeMap<>()));
+    }
+
+    private void fetchPage(int node, long afterId, SortedMap<Long, QueueStats> collected) {
+        rpc.call(
+                node,
+                rpcType,
+                afterId,
+                response ->
+                        response.ifPresent(
+                                page -> {
+                                    collected.putAll(page.byQueue());
+                                    if (page.more()) {
+                                        fetchPage(node, collected.lastKey(), collected);
+                                    } else {
+                                        byNode.put(node, collected);
+                                    }
+                                }));
+    }
+
+    /// What each node that knows the queue told of it.
+    List<QueueStats> fromAllNodes(long queue) {
+        return byNode.values().stream()
+                .map(nodeStats -> nodeStats.get(queue))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /// `null` if no node has told of the queue.
+    @Nullable QueueStats find(long queue) {
+        for (Map<Long, QueueStats> nodeStats : byNode.values()) {
+            QueueStats stats = nodeStats.get(queue);
+            if (stats != null) {
+                return stats;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,158 @@
+package io.mainstay.messaging.service;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.messaging.api.DirectReplyForwarder;
+import io.mainstay.messaging.message.StoredMessage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/// [FarReplies] as questions, which arrive in their order: a large reply goes in pieces.
+final class RpcDirectReplyForwarder implements DirectReplyForwarder {
+
+    private static final int CHUNK_BYTES = 512 << 10;
+
+    /// Replies of which some pieces have come. Of a node that is gone the rest never comes.
+    private static final int MAX_PARTIAL_REPLIES = 256;
+
+    /// @param reply different for each of a node's process
+    /// @param bytes of the message, from where the piece before ended
+    private record ReplyChunk(long reply, String name, boolean last, ByteBuffer bytes) {}
+
+    private record PartialReplyKey(int node, long reply) {}
+
+    private static final RpcMethod<ReplyChunk, Boolean> REPLY_RPC =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MESSAGING_REPLY,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    new RpcMethod.Codec<>() {
+                        @Override
+                        public ByteBuffer write(ReplyChunk chunk) {
+                            byte[] bytes = new byte[chunk.bytes.remaining()];
+                            chunk.bytes.duplicate().get(bytes);
+                            return new FieldWriter(bytes.length + 300)
+                                    .number(chunk.reply)
+                                    .text(chunk.name)
+                                    .flag(chunk.last)
+                                    .bytes(bytes)
+                                    .finish();
+                        }
+
+                        @Override
+                        public ReplyChunk read(ByteBuffer bytes) {
+                            FieldReader in = new FieldReader(bytes);
+                            return new ReplyChunk(
+                                    in.number(), in.text(), in.flag(), ByteBuffer.wrap(in.bytes()));
+                        }
+                    },
+                    RpcMethod.ACK);
+
+    private static final RpcMethod<String, Boolean> CHECK_CONSUMER_RPC =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.MESSAGING_REPLIES,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    new RpcMethod.Codec<>() {
+                        @Override
+                        public ByteBuffer write(String name) {
+                            return new FieldWriter(300).text(name).finish();
+                        }
+
+                        @Override
+                        public String read(ByteBuffer bytes) {
+                            return new FieldReader(bytes).text();
+                        }
+                    },
+                    new RpcMethod.Codec<>() {
+                        @Override
+                        public ByteBuffer write(Boolean exists) {
+                            return new FieldWriter(1).flag(exists).finish();
+                        }
+
+                        @Override
+                        public Boolean read(ByteBuffer bytes) {
+                            return new FieldReader(bytes).flag();
+                        }
+                    });
+
+    private final PeerRpc rpc;
+    private final AtomicLong lastReplyId;
+
+    /// Guarded by itself.
+    private final Map<PartialReplyKey, ByteArrayOutputStream> partialReplies =
+            new LinkedHashMap<>() {
+                @Override
+                protected boolean removeEldestEntry(
+                        Map.Entry<PartialReplyKey, ByteArrayOutputStream> eldest) {
+                    return size() > MAX_PARTIAL_REPLIES;
+                }
+            };
+
+    /// @param random where numbers of this process begin
+    RpcDirectReplyForwarder(PeerRpc rpc, long idSeed) {
+        this.rpc = rpc;
+        this.lastReplyId = new AtomicLong(idSeed >>> 2);
+    }
+
+    @Override
+    public int localNodeId() {
+        return rpc.transport().self();
+    }
+
+    @Override
+    public void registerReceiver(LocalReplyReceiver receiver) {
+        rpc.serve(CHECK_CONSUMER_RPC, (node, name, done) -> done.accept(receiver.hasConsumer(name)));
+        rpc.serve(
+                REPLY_RPC,
+                (node, chunk, done) -> {
+                    StoredMessage complete = reassemble(node, chunk);
+                    if (complete != null) {
+                        receiver.onReply(chunk.name, complete);
+                    }
+                    done.accept(true);
+                });
+    }
+
+    private @Nullable StoredMessage reassemble(int node, ReplyChunk chunk) {
+        PartialReplyKey id = new PartialReplyKey(node, chunk.reply);
+        synchronized (partialReplies) {
+            ByteArrayOutputStream partial = partialReplies.remove(id);
+            if (partial == null && chunk.last) {
+                return new StoredMessage(chunk.bytes);
+            }
+            ByteArrayOutputStream all = partial == null ? new ByteArrayOutputStream() : partial;
+            all.write(chunk.bytes.array(), 0, chunk.bytes.remaining());
+            if (chunk.last) {
+                return new StoredMessage(ByteBuffer.wrap(all.toByteArray()));
+            }
+            partialReplies.put(id, all);
+            return null;
+        }
+    }
+
+    @Override
+    public void forward(int node, String name, StoredMessage message) {
+        long reply = lastReplyId.incrementAndGet();
+        ByteBuffer bytes = message.bytes();
+        while (bytes.hasRemaining()) {
+            int length = Math.min(CHUNK_BYTES, bytes.remaining());
+            ByteBuffer chunk = bytes.slice(bytes.position(), length);
+            bytes.position(bytes.position() + length);
+            rpc.call(
+                    node, REPLY_RPC, new ReplyChunk(reply, name, !bytes.hasRemaining(), chunk), ack -> {});
+        }
+    }
+
+    @Override
+    public void checkConsumer(int node, String name, Consumer<Boolean> done) {
+        rpc.call(node, CHECK_CONSUMER_RPC, name, exists -> done.accept(exists.orElse(false)));
+    }
+}

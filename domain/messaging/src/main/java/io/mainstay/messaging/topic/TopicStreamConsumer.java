@@ -1,0 +1,272 @@
+package io.mainstay.messaging.topic;
+
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.QueueConsumer;
+import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
+import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueSession.StreamOffset;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopicRecordAccess;
+import io.mainstay.messaging.api.TopicRecordAccess.Entry;
+import io.mainstay.messaging.api.TopicRecordAccess.Offsets;
+import io.mainstay.messaging.api.TopicRecordAccess.ReadResult;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.message.StoredMessage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// One consumer of a stream that shows a topic: reads its partition piece by piece and gives what there is room for. Event loop only, but for what it is told.
+final class TopicStreamConsumer implements QueueConsumer {
+
+    private static final int FETCH_BYTES = 256 << 10;
+
+    private final TopicRecordAccess topics;
+    private final TopicBackedStream source;
+    private final int partition;
+    private final ConsumerSpec spec;
+    private final DeliveryListener listener;
+    private final Executor executor;
+
+    /// What was read and not given yet.
+    private final ArrayDeque<Entry> readAhead = new ArrayDeque<>();
+
+    private final TreeSet<Long> unacked = new TreeSet<>();
+    private final AtomicBoolean wakeupPending = new AtomicBoolean();
+    private @Nullable AutoCloseable watch;
+    private long fetchOffset;
+    private volatile long deliveryOffset = -1;
+    private boolean reading;
+
+    /// Whether the listener is told at the moment; it may settle what it gets.
+    private boolean delivering;
+
+    private boolean closed;
+
+    TopicStreamConsumer(
+            TopicRecordAccess topics,
+            TopicBackedStream source,
+            ConsumerSpec spec,
+            DeliveryListener listener,
+            Executor executor) {
+        this.topics = topics;
+        this.source = source;
+        this.partition = Math.max(0, source.partition());
+        this.spec = spec;
+        this.listener = listener;
+        this.executor = executor;
+    }
+
+    // --- where it begins -------------------------------------------------------------------------
+
+    void start() {
+        topics.ensureTopic(source.topic()).thenAccept(error -> runOnEventLoop(() -> onTopicOpened(error)));
+    }
+
+    private void onTopicOpened(String error) {
+        int partitions = topics.partitionCount(source.topic());
+        Offsets offsets = topics.offsets(source.topic(), partition);
+        if (!error.isEmpty()) {
+            reject(Reason.ACCESS_REFUSED, error);
+        } else if (partitions > 1 && source.partition() == TopicBackedStream.ALL_PARTITIONS) {
+            reject(
+                    Reason.PRECONDITION_FAILED,
+                    "the topic '%1$s' has %2$d partitions: read the streams '%1$s-0' to '%1$s-%3$d'"
+                            .formatted(source.topic(), partitions, partitions - 1));
+        } else if (offsets == null) {
+            reject(
+                    Reason.NOT_FOUND,
+                    "the topic '%s' has no partition %d".formatted(source.topic(), partition));
+        } else {
+            start(spec.offset(), offsets);
+        }
+    }
+
+    private void reject(Reason reason, String message) {
+        if (!closed) {
+            close();
+            listener.onRejected(this, reason, message);
+        }
+    }
+
+    private void start(StreamOffset offset, Offsets current) {
+        switch (offset) {
+            case StreamOffset.First _ -> subscribeAt(current.start());
+            case StreamOffset.Last _ -> subscribeAt(Math.max(current.start(), current.committedEnd() - 1));
+            case StreamOffset.Next _ -> subscribeAt(current.end());
+            case StreamOffset.At(long number) -> subscribeAt(Math.max(number, current.start()));
+            case StreamOffset.Since(long timeMs) ->
+                    topics.findOffsetByTime(
+                            source.topic(),
+                            partition,
+                            timeMs,
+                            found -> runOnEventLoop(() -> subscribeAt(found)));
+        }
+    }
+
+    private void subscribeAt(long first) {
+        if (closed) {
+            return;
+        }
+        fetchOffset = first;
+        deliveryOffset = first;
+        watch = topics.watch(source.topic(), partition, this::onPartitionChanged);
+        listener.onSubscribed(this);
+        deliverAndRead();
+    }
+
+    /// Any thread.
+    private void onPartitionChanged() {
+        if (wakeupPending.compareAndSet(false, true)) {
+            runOnEventLoop(
+                    () -> {
+                        wakeupPending.set(false);
+                        deliverAndRead();
+                    });
+        }
+    }
+
+    // --- what it gives ---------------------------------------------------------------------------
+
+    private void deliverAndRead() {
+        if (closed || delivering) {
+            return;
+        }
+        delivering = true;
+        boolean deliveredAny = false;
+        while (!readAhead.isEmpty() && hasPrefetchCapacity()) {
+            Entry record = readAhead.getFirst();
+            StoredMessage message = TopicRecordMapper.toMessage(source.stream().name(), record);
+            DeliveryWindow window = spec.window();
+            if (window != null && !window.tryAcquire(message.bodyBytes())) {
+                break;
+            }
+            readAhead.removeFirst();
+            if (!spec.autoAck()) {
+                unacked.add(record.offset());
+            }
+            deliveryOffset = record.offset() + 1;
+            deliveredAny = true;
+            listener.onDelivery(this, new Delivery(record.offset(), false, 0, message));
+        }
+        if (deliveredAny) {
+            listener.onDeliveryBatchEnd();
+        }
+        delivering = false;
+        readNextBatch();
+    }
+
+    private boolean hasPrefetchCapacity() {
+        return spec.prefetch() == 0 || unacked.size() < spec.prefetch();
+    }
+
+    private void readNextBatch() {
+        if (closed || reading || !readAhead.isEmpty()) {
+            return;
+        }
+        Offsets current = topics.offsets(source.topic(), partition);
+        if (current == null) {
+            cancelByServer("the topic '%s' was deleted".formatted(source.topic()));
+        } else if (fetchOffset < current.committedEnd()) {
+            reading = true;
+            topics.read(
+                    source.topic(), partition, fetchOffset, FETCH_BYTES, result -> runOnEventLoop(() -> onRead(result)));
+        }
+    }
+
+    private void onRead(ReadResult result) {
+        reading = false;
+        if (closed) {
+            return;
+        }
+        if (!result.error().isEmpty()) {
+            cancelByServer(result.error());
+            return;
+        }
+        readAhead.addAll(result.records());
+        fetchOffset = result.nextOffset();
+        deliverAndRead();
+    }
+
+    private void cancelByServer(String reason) {
+        close();
+        listener.onCancelled(this, reason);
+    }
+
+    // --- what it is asked ------------------------------------------------------------------------
+
+    @Override
+    public QueueView queue() {
+        return source.stream();
+    }
+
+    @Override
+    public long nextOffset() {
+        return deliveryOffset;
+    }
+
+    /// However it ends, a delivery makes room for the next one.
+    @Override
+    public void settle(long first, long last, Settlement settlement) {
+        unacked.subSet(first, true, last, true).clear();
+        deliverAndRead();
+    }
+
+    @Override
+    public void settle(long[] ranges, Settlement settlement) {
+        for (int i = 0; i < ranges.length; i += 2) {
+            unacked.subSet(ranges[i], true, ranges[i + 1], true).clear();
+        }
+        deliverAndRead();
+    }
+
+    @Override
+    public void onWindowOpened() {
+        deliverAndRead();
+    }
+
+    @Override
+    public void claimWindowCredit(Runnable then) {
+        deliverAndRead();
+        then.run();
+    }
+
+    @Override
+    public void cancel(Runnable done) {
+        close();
+        runOnEventLoop(done);
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    void close() {
+        closed = true;
+        readAhead.clear();
+        AutoCloseable handle = watch;
+        watch = null;
+        if (handle != null) {
+            try {
+                handle.close();
+            } catch (Exception e) {
+                throw new IllegalStateException("a watch cannot be ended", e);
+            }
+        }
+    }
+
+    private void runOnEventLoop(Runnable event) {
+        try {
+            executor.execute(event);
+        } catch (RejectedExecutionException e) {
+            // The event loop has ended, and its connections with it.
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package io.mainstay.messaging.topic;
+
+import io.mainstay.messaging.api.OutgoingMessage;
+import io.mainstay.messaging.api.QueueSession.PublishListener;
+import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.api.TopicRecordAccess;
+import io.mainstay.messaging.api.TopicRecordAccess.Entry;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/// What one connection publishes to topics: messages of one turn go to a partition as one batch. Event loop only.
+final class TopicStreamPublisher {
+
+    /// A batch that is as large goes before the turn is over.
+    private static final int BATCH_BYTES = 512 << 10;
+
+    /// What a record takes beside key, value and headers, at most.
+    private static final int OVERHEAD_BYTES = 64;
+
+    private final Supplier<@Nullable TopicRecordAccess> topics;
+    private final Executor executor;
+    private final Map<PartitionKey, Batch> openBatches = new LinkedHashMap<>();
+
+    /// Messages for topics that are being made.
+    private final Map<String, List<PendingRecord>> awaitingTopic = new LinkedHashMap<>();
+
+    private long pendingBytes;
+    private int roundRobin;
+    private boolean closed;
+
+    private record PartitionKey(String topic, int partition) {}
+
+    private record PendingRecord(
+            TopicBackedStream stream, Entry record, PublishListener listener, long sequence, int bytes) {}
+
+    private static final class Batch {
+        final List<PendingRecord> messages = new ArrayList<>();
+        int bytes;
+    }
+
+    TopicStreamPublisher(Supplier<@Nullable TopicRecordAccess> topics, Executor executor) {
+        this.topics = topics;
+        this.executor = executor;
+    }
+
+    long pendingBytes() {
+        return pendingBytes;
+    }
+
+    void publish(
+            TopicBackedStream stream,
+            OutgoingMessage message,
+            long nowMs,
+            PublishListener listener,
+            long sequence) {
+        Entry record = TopicRecordMapper.toRecord(message, nowMs);
+        int bytes = estimateBytes(record);
+        pendingBytes += bytes;
+        PendingRecord pending = new PendingRecord(stream, record, listener, sequence, bytes);
+        TopicRecordAccess access = topics.get();
+        if (access == null) {
+            runOnEventLoop(() -> complete(pending, PublishOutcome.FAILED));
+        } else if (awaitingTopic.containsKey(stream.topic())) {
+            awaitingTopic.get(stream.topic()).add(pending);
+        } else if (access.partitionCount(stream.topic()) == 0) {
+            List<PendingRecord> first = new ArrayList<>(List.of(pending));
+            awaitingTopic.put(stream.topic(), first);
+            access.ensureTopic(stream.topic()).thenAccept(error -> runOnEventLoop(() -> onTopicOpened(access, stream.topic())));
+        } else {
+            add(access, pending);
+        }
+    }
+
+    private static int estimateBytes(Entry record) {
+        byte[] key = record.key();
+        byte[] value = record.value();
+        long bytes =
+                OVERHEAD_BYTES
+                        + (long) (key == null ? 0 : key.length)
+                        + (value == null ? 0 : value.length);
+        for (TopicRecordAccess.Header header : record.headers()) {
+            byte[] headerValue = header.value();
+            bytes += header.name().length() + (headerValue == null ? 0 : headerValue.length);
+        }
+        return (int) Math.min(Integer.MAX_VALUE, bytes);
+    }
+
+    private void onTopicOpened(TopicRecordAccess access, String topic) {
+        List<PendingRecord> messages = awaitingTopic.remove(topic);
+        if (messages != null) {
+            messages.forEach(pending -> add(access, pending));
+            flush();
+        }
+    }
+
+    private void add(TopicRecordAccess access, PendingRecord pending) {
+        int partitions = access.partitionCount(pending.stream.topic());
+        byte[] key = pending.record.key();
+        int partition = pending.stream.partition();
+        if (partitions == 0 || partition >= partitions) {
+            runOnEventLoop(() -> complete(pending, PublishOutcome.REJECTED));
+            return;
+        }
+        if (partition == TopicBackedStream.ALL_PARTITIONS) {
+            partition =
+                    key == null
+                            ? Math.floorMod(roundRobin, partitions)
+                            : access.partitionOf(key, partitions);
+        }
+        PartitionKey partitionKey = new PartitionKey(pending.stream.topic(), partition);
+        Batch batch = openBatches.computeIfAbsent(partitionKey, absent -> new Batch());
+        if (batch.bytes > 0 && batch.bytes + pending.bytes > BATCH_BYTES) {
+            send(access, partitionKey, batch.messages);
+            batch = new Batch();
+            openBatches.put(partitionKey, batch);
+        }
+        batch.messages.add(pending);
+        batch.bytes += pending.bytes;
+    }
+
+    void flush() {
+        TopicRecordAccess access = topics.get();
+        if (openBatches.isEmpty() || access == null) {
+            return;
+        }
+        Map<PartitionKey, Batch> sent = new LinkedHashMap<>(openBatches);
+        openBatches.clear();
+        roundRobin++;
+        sent.forEach((partitionKey, batch) -> send(access, partitionKey, batch.messages));
+    }
+
+    private void send(TopicRecordAccess access, PartitionKey partitionKey, List<PendingRecord> messages) {
+        access.append(
+                partitionKey.topic,
+                partitionKey.partition,
+                messages.stream().map(PendingRecord::record).toList(),
+                outcome -> runOnEventLoop(() -> onBatchOutcome(access, partitionKey, messages, outcome)));
+    }
+
+    /// One that cannot be stored takes the others of its batch with it: they go again, each for itself.
+    private void onBatchOutcome(
+            TopicRecordAccess access, PartitionKey partitionKey, List<PendingRecord> messages, PublishOutcome outcome) {
+        if (outcome == PublishOutcome.REJECTED && messages.size() > 1) {
+            messages.forEach(pending -> send(access, partitionKey, List.of(pending)));
+        } else {
+            messages.forEach(pending -> complete(pending, outcome));
+        }
+    }
+
+    private void complete(PendingRecord pending, PublishOutcome outcome) {
+        pendingBytes -= pending.bytes;
+        if (closed) {
+            return;
+        }
+        pending.listener.onPublishOutcome(pending.sequence, outcome);
+    }
+
+    /// What was published goes its way, and nobody is told.
+    void close() {
+        flush();
+        closed = true;
+    }
+
+    private void runOnEventLoop(Runnable event) {
+        try {
+            executor.execute(event);
+        } catch (RejectedExecutionException e) {
+            // The event loop has ended, and its connections with it.
+        }
+    }
+}

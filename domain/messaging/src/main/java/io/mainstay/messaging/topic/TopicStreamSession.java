@@ -1,0 +1,295 @@
+package io.mainstay.messaging.topic;
+
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.OutgoingMessage;
+import io.mainstay.messaging.api.QueueConsumer;
+import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueStats;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopicRecordAccess;
+import io.mainstay.messaging.api.TopicRecordAccess.Offsets;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.queue.leader.CompletionCountdown;
+import io.mainstay.messaging.queue.session.PublishOutcomeAggregator;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/// A [QueueSession] that brings to topics, and gets from them, what concerns a [TopicStream]; everything else goes to the session below it. Event loop only.
+final class TopicStreamSession implements QueueSession {
+
+    private final QueueSession delegate;
+    private final TopicStreamService streams;
+    private final Executor executor;
+
+    /// Made when it is used first: most connections know no topic.
+    private @Nullable TopicStreamPublisher publisher;
+
+    private final List<TopicStreamConsumer> consumers = new ArrayList<>();
+
+    TopicStreamSession(QueueSession delegate, TopicStreamService streams, Executor executor) {
+        this.delegate = delegate;
+        this.streams = streams;
+        this.executor = executor;
+    }
+
+    private TopicStreamPublisher publisher() {
+        TopicStreamPublisher existing = publisher;
+        if (existing == null) {
+            existing = new TopicStreamPublisher(streams::records, executor);
+            publisher = existing;
+        }
+        return existing;
+    }
+
+    private static boolean hasTopicTarget(List<QueueView> targets) {
+        for (int i = 0; i < targets.size(); i++) {
+            if (TopicBackedStream.isTopicBacked(targets.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void publish(
+            OutgoingMessage message,
+            List<QueueView> targets,
+            PublishListener listener,
+            long sequence) {
+        if (!hasTopicTarget(targets)) {
+            delegate.publish(message, targets, listener, sequence);
+            return;
+        }
+        List<QueueView> nonTopic = new ArrayList<>();
+        List<TopicBackedStream> topics = new ArrayList<>();
+        for (QueueView target : targets) {
+            TopicBackedStream topic = TopicBackedStream.of(target);
+            if (topic == null) {
+                nonTopic.add(target);
+            } else {
+                topics.add(topic);
+            }
+        }
+        PublishListener joined =
+                new PublishOutcomeAggregator(listener, topics.size() + (nonTopic.isEmpty() ? 0 : 1));
+        if (!nonTopic.isEmpty()) {
+            delegate.publish(message, nonTopic, joined, sequence);
+        }
+        for (TopicBackedStream topic : topics) {
+            publisher().publish(topic, message, streams.nowMs(), joined, sequence);
+        }
+    }
+
+    @Override
+    public void flush() {
+        delegate.flush();
+        if (publisher != null) {
+            publisher.flush();
+        }
+    }
+
+    @Override
+    public long pendingBytes() {
+        return delegate.pendingBytes() + (publisher == null ? 0 : publisher.pendingBytes());
+    }
+
+    @Override
+    public long leaderlessMs() {
+        return delegate.leaderlessMs();
+    }
+
+    @Override
+    public boolean isThrottled() {
+        return delegate.isThrottled();
+    }
+
+    @Override
+    public QueueConsumer consume(QueueView queue, ConsumerSpec spec, DeliveryListener listener) {
+        TopicBackedStream topic = TopicBackedStream.of(queue);
+        TopicRecordAccess records = topic == null ? null : streams.records();
+        if (topic == null || records == null) {
+            return delegate.consume(queue, spec, listener);
+        }
+        consumers.removeIf(TopicStreamConsumer::isClosed);
+        TopicStreamConsumer topicConsumer = new TopicStreamConsumer(records, topic, spec, listener, executor);
+        consumers.add(topicConsumer);
+        topicConsumer.start();
+        return topicConsumer;
+    }
+
+    /// Refused for every stream by the session below.
+    @Override
+    public void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done) {
+        delegate.get(queue, autoAck, done);
+    }
+
+    @Override
+    public void settleFetched(QueueView queue, long[] sequences, Settlement settlement) {
+        delegate.settleFetched(queue, sequences, settlement);
+    }
+
+    /// Of a topic the oldest records.
+    @Override
+    public void peek(
+            QueueView queue,
+            int max,
+            long maxBytes,
+            Consumer<List<Delivery>> done,
+            Consumer<Rejected> onFailure) {
+        TopicBackedStream topic = TopicBackedStream.of(queue);
+        TopicRecordAccess records = topic == null ? null : streams.records();
+        if (topic == null || records == null) {
+            delegate.peek(queue, max, maxBytes, done, onFailure);
+            return;
+        }
+        records.read(
+                topic.topic(),
+                Math.max(0, topic.partition()),
+                0,
+                (int) Math.min(Integer.MAX_VALUE, maxBytes),
+                result ->
+                        runOnEventLoop(
+                                () -> {
+                                    if (result.error().isEmpty()) {
+                                        done.accept(toDeliveries(queue, result, max));
+                                    } else {
+                                        onFailure.accept(
+                                                new Rejected(Reason.INACCESSIBLE, result.error()));
+                                    }
+                                }));
+    }
+
+    private static List<Delivery> toDeliveries(QueueView queue, TopicRecordAccess.ReadResult result, int max) {
+        return result.records().stream()
+                .limit(max)
+                .map(
+                        item ->
+                                new Delivery(
+                                        item.offset(),
+                                        false,
+                                        0,
+                                        TopicRecordMapper.toMessage(queue.name(), item)))
+                .toList();
+    }
+
+    /// Refused for every stream by the session below.
+    @Override
+    public void purge(QueueView queue, Consumer<CountOutcome> done) {
+        delegate.purge(queue, done);
+    }
+
+    /// The stream goes, the topic stays.
+    @Override
+    public void delete(
+            QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
+        delegate.delete(queue, ifUnused, ifEmpty, done);
+    }
+
+    @Override
+    public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> onFailure) {
+        QueueStats topicStats = streams.stats(queue);
+        if (topicStats == null) {
+            delegate.inspect(queue, done, onFailure);
+        } else {
+            runOnEventLoop(() -> done.accept(topicStats));
+        }
+    }
+
+    /// Topics first: if something fails, what was to be settled comes again, and nothing is lost.
+    @Override
+    public void commit(Transaction transaction, Consumer<Boolean> done) {
+        if (transaction.publishes().stream().noneMatch(each -> hasTopicTarget(each.targets()))
+                && transaction.settlements().stream()
+                        .noneMatch(each -> TopicBackedStream.isTopicBacked(each.queue()))) {
+            delegate.commit(transaction, done);
+            return;
+        }
+        List<Transaction.PendingPublish> nonTopic = new ArrayList<>();
+        AtomicBoolean stored = new AtomicBoolean(true);
+        List<Transaction.PendingSettlement> settlements = new ArrayList<>();
+        for (Transaction.PendingSettlement settled : transaction.settlements()) {
+            if (settled.consumer() instanceof TopicStreamConsumer topicConsumer) {
+                topicConsumer.settle(settled.sequence(), settled.sequence(), settled.settlement());
+            } else {
+                settlements.add(settled);
+            }
+        }
+        CompletionCountdown pending =
+                new CompletionCountdown(
+                        () -> {
+                            if (!stored.get()) {
+                                done.accept(false);
+                            } else if (nonTopic.isEmpty() && settlements.isEmpty()) {
+                                done.accept(true);
+                            } else {
+                                delegate.commit(new Transaction(nonTopic, settlements), done);
+                            }
+                        });
+        for (Transaction.PendingPublish each : transaction.publishes()) {
+            List<QueueView> queueTargets =
+                    each.targets().stream().filter(item -> !TopicBackedStream.isTopicBacked(item)).toList();
+            if (!queueTargets.isEmpty()) {
+                nonTopic.add(new Transaction.PendingPublish(each.message(), queueTargets));
+            }
+            for (QueueView target : each.targets()) {
+                TopicBackedStream topic = TopicBackedStream.of(target);
+                if (topic != null) {
+                    Runnable onOutcome = pending.addTask();
+                    publisher().publish(
+                                    topic,
+                                    each.message(),
+                                    streams.nowMs(),
+                                    (sequence, outcome) -> {
+                                        if (outcome != PublishOutcome.CONFIRMED) {
+                                            stored.set(false);
+                                        }
+                                        onOutcome.run();
+                                    },
+                                    0);
+                }
+            }
+        }
+        publisher().flush();
+        pending.countDown();
+    }
+
+    @Override
+    public void close(Runnable done) {
+        consumers.forEach(TopicStreamConsumer::close);
+        consumers.clear();
+        if (publisher != null) {
+            publisher.close();
+        }
+        delegate.close(done);
+    }
+
+    private void runOnEventLoop(Runnable event) {
+        try {
+            executor.execute(event);
+        } catch (RejectedExecutionException e) {
+            // The event loop has ended, and its connections with it.
+        }
+    }
+
+    /// Numbers of a stream that shows a topic.
+    static QueueStats sumStats(List<Offsets> partitions) {
+        long ready = 0;
+        long bytes = 0;
+        long end = 0;
+        for (Offsets offsets : partitions) {
+            ready += offsets.end() - offsets.start();
+            bytes += offsets.bytes();
+            end = Math.max(end, offsets.end());
+        }
+        return new QueueStats(ready, 0, bytes, 0, end, 0, 0, 0, 0, 0);
+    }
+}

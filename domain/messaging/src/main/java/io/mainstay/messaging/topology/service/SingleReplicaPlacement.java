@@ -1,0 +1,49 @@
+package io.mainstay.messaging.topology.service;
+
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.topology.rules.ReplicaCountRules;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Where durable queues lie that are to have one copy.
+///
+/// @param here raft id of this node
+/// @param others raft ids of the other nodes that can be reached
+record SingleReplicaPlacement(int localNode, Supplier<Set<Integer>> reachableNodes) {
+
+    /// The node for the queue; `null` if it is to have more copies, or is there.
+    @Nullable Integer chooseNode(DeclareQueue request, TopologyView view) {
+        VhostView vhost = view.vhost(request.vhost());
+        if (vhost == null || vhost.queue(request.name()) != null || !ReplicaCountRules.isSingleReplica(request, vhost)) {
+            return null;
+        }
+        return ReplicaCountRules.isClientLocal(request, vhost) ? localNode : leastLoadedNode(view);
+    }
+
+    private int leastLoadedNode(TopologyView view) {
+        Map<Integer, Integer> queueCounts = new HashMap<>();
+        for (VhostView vhost : view.vhosts()) {
+            for (QueueView queue : vhost.queues()) {
+                if (GroupKind.SINGLE.has(queue.group())) {
+                    queueCounts.merge(GroupKind.ownerNode(queue.group()), 1, Integer::sum);
+                }
+            }
+        }
+        int best = localNode;
+        for (int node : reachableNodes.get()) {
+            if (queueCounts.getOrDefault(node, 0) < queueCounts.getOrDefault(best, 0)) {
+                best = node;
+            }
+        }
+        return best;
+    }
+}

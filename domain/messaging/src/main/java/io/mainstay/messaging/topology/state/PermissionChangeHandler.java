@@ -1,0 +1,80 @@
+package io.mainstay.messaging.topology.state;
+
+import io.mainstay.messaging.api.TopologyChange.DeletePermission;
+import io.mainstay.messaging.api.TopologyChange.DeleteTopicPermission;
+import io.mainstay.messaging.api.TopologyChange.PutPermission;
+import io.mainstay.messaging.api.TopologyChange.PutTopicPermission;
+import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyOutcome.Done;
+import io.mainstay.messaging.api.TopologyView.PermissionView;
+import io.mainstay.messaging.api.TopologyView.TopicPermissionView;
+import io.mainstay.messaging.topology.rules.TopologyLimits;
+import io.mainstay.messaging.topology.state.TopologyState.PermissionKey;
+import io.mainstay.messaging.topology.state.TopologyState.TopicPermissionKey;
+
+import java.util.TreeMap;
+
+/// What changes of permissions do. That the user exists is not asked: users belong to another domain.
+final class PermissionChangeHandler {
+
+    private final TopologyState state;
+
+    PermissionChangeHandler(TopologyState state) {
+        this.state = state;
+    }
+
+    TopologyOutcome put(PutPermission request) {
+        PermissionView permission =
+                new PermissionView(
+                        request.user(), request.vhost(), request.configure(), request.write(), request.read());
+        return put(
+                request.vhost(),
+                state.permissions,
+                new PermissionKey(request.user(), request.vhost()),
+                permission);
+    }
+
+    TopologyOutcome put(PutTopicPermission request) {
+        TopicPermissionView permission =
+                new TopicPermissionView(
+                        request.user(), request.vhost(), request.exchange(), request.write(), request.read());
+        return put(
+                request.vhost(),
+                state.topicPermissions,
+                new TopicPermissionKey(request.user(), request.vhost(), request.exchange()),
+                permission);
+    }
+
+    private <K, V> TopologyOutcome put(String vhost, TreeMap<K, V> all, K key, V permission) {
+        if (state.vhost(vhost) == null) {
+            return TopologyRejections.vhostNotFound(vhost);
+        }
+        if (!all.containsKey(key) && all.size() >= TopologyLimits.MAX_PERMISSIONS) {
+            return TopologyRejections.limitReached("a permission", "permissions", TopologyLimits.MAX_PERMISSIONS);
+        }
+        return recordChange(!permission.equals(all.put(key, permission)));
+    }
+
+    TopologyOutcome delete(DeletePermission request) {
+        return recordChange(
+                state.permissions.remove(new PermissionKey(request.user(), request.vhost())) != null);
+    }
+
+    TopologyOutcome delete(DeleteTopicPermission request) {
+        return recordChange(
+                state.topicPermissions
+                        .keySet()
+                        .removeIf(
+                                key ->
+                                        key.user().equals(request.user())
+                                                && key.vhost().equals(request.vhost())
+                                                && (request.exchange().isEmpty()
+                                                        || key.exchange()
+                                                                .equals(request.exchange()))));
+    }
+
+    private TopologyOutcome recordChange(boolean changed) {
+        state.permissionsChanged |= changed;
+        return changed ? Done.CHANGED : Done.UNCHANGED;
+    }
+}

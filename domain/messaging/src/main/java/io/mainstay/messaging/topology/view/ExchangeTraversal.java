@@ -1,0 +1,123 @@
+package io.mainstay.messaging.topology.view;
+
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.message.DelayHeader;
+import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.topology.view.BindingTarget.ToExchange;
+import io.mainstay.messaging.topology.view.BindingTarget.ToQueue;
+
+import org.agrona.collections.LongHashSet;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// The way of one message over exchanges, each visited once: so loops end. Most messages visit one exchange and reach few queues; what is needed for more is
+/// made when there is more.
+final class ExchangeTraversal implements BindingTargetCollector {
+
+    /// Queues that are looked through one by one.
+    private static final int LINEAR_SCAN_LIMIT = 8;
+
+    private final PersistentMap<String, RoutedExchange> exchanges;
+    private final RoutedExchange start;
+    private final Collection<QueueView> into;
+    private final List<RoutedExchange> toVisit = new ArrayList<>(1);
+
+    /// Ids of what is in `into`, once there are many.
+    private @Nullable LongHashSet queueIds;
+
+    /// Names of exchanges that are visited or to be visited, once there is a second one.
+    private @Nullable Set<String> seenExchanges;
+
+    private boolean matched;
+
+    ExchangeTraversal(
+            PersistentMap<String, RoutedExchange> exchanges,
+            RoutedExchange start,
+            Collection<QueueView> into) {
+        this.exchanges = exchanges;
+        this.start = start;
+        this.into = into;
+    }
+
+    void traverse(String routingKey, Supplier<FieldTable> headers) {
+        traverse(List.of(routingKey), headers);
+    }
+
+    void traverse(List<String> routingKeys, Supplier<FieldTable> headers) {
+        toVisit.add(start);
+        for (int i = 0; i < toVisit.size(); i++) {
+            RoutedExchange exchange = toVisit.get(i);
+            QueueView delayQueue = exchange.view().delayQueue();
+            if (delayQueue != null && DelayHeader.delayMs(headers.get()) > 0) {
+                addQueue(delayQueue);
+                continue;
+            }
+            matched = false;
+            for (String key : routingKeys) {
+                exchange.routes().route(key, headers, this);
+            }
+            String alternate = exchange.view().alternate();
+            if (!matched && !alternate.isEmpty()) {
+                addExchange(alternate);
+            }
+        }
+    }
+
+    @Override
+    public void add(BindingTarget target) {
+        switch (target) {
+            case ToQueue(QueueView queue) -> addQueue(queue);
+            case ToExchange(String name) -> addExchange(name);
+        }
+    }
+
+    @Override
+    public void addAll(BindingTargetSet targets) {
+        BindingTargetSet.TargetArrays flat = targets.arrays();
+        for (QueueView queue : flat.queues) {
+            addQueue(queue);
+        }
+        for (String exchange : flat.exchanges) {
+            addExchange(exchange);
+        }
+    }
+
+    private void addQueue(QueueView queue) {
+        matched = true;
+        if (markQueueSeen(queue.id())) {
+            into.add(queue);
+        }
+    }
+
+    private boolean markQueueSeen(long id) {
+        if (queueIds == null) {
+            if (into.size() < LINEAR_SCAN_LIMIT) {
+                return into.isEmpty() || !ImmutableVhostView.contains(into, id);
+            }
+            LongHashSet all = new LongHashSet();
+            into.forEach(queue -> all.add(queue.id()));
+            queueIds = all;
+        }
+        return queueIds.add(id);
+    }
+
+    private void addExchange(String name) {
+        matched = true;
+        if (seenExchanges == null) {
+            seenExchanges = new HashSet<>();
+            seenExchanges.add(start.view().name());
+        }
+        if (seenExchanges.add(name)) {
+            RoutedExchange exchange = exchanges.get(name);
+            if (exchange != null) {
+                toVisit.add(exchange);
+            }
+        }
+    }
+}

@@ -1,0 +1,14 @@
+package io.mainstay.messaging.queue.simulation;
+
+import io.mainstay.kernel.group.ForwardingMachine;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.state.PublishReply;
+
+/// A machine of queues that does what another one does.
+class DelegatingQueueMachine extends ForwardingMachine<QueueCommand, PublishReply> {
+
+    DelegatingQueueMachine(StateMachine<QueueCommand, PublishReply> machine) {
+        super(machine);
+    }
+}

@@ -1,0 +1,512 @@
+package io.mainstay.messaging.queue.simulation;
+
+import static io.mainstay.kernel.group.SimHost.require;
+
+import io.mainstay.kernel.group.SimHost;
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.api.QueueView;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/// What clients sent, were told and got, of all nodes and lives; and what must hold of it.
+///
+/// - A body is the one that was sent, in a queue that it was sent to.
+/// - What was confirmed is delivered in the end.
+/// - What was refused never is.
+/// - A number in a queue is one message for ever; who gets it a second time is told so.
+/// - Messages that are not marked come in the order in which they were published.
+/// - What is delayed does not come too early.
+/// - What was purged does not come again.
+/// - What was acknowledged does not come again while the same node leads, and never if a transaction said that it is durable.
+final class MessageChecker {
+
+    /// What happened, for the report.
+    static final class Counts {
+        long sent;
+        long confirmed;
+        long rejected;
+        long failed;
+        long delivered;
+        long redelivered;
+        long repeated;
+        long acked;
+        long requeued;
+        long dead;
+        long afterDelay;
+        long commits;
+        long large;
+        long leaderChanges;
+        long numbered;
+        long streamed;
+        long readFromFollowers;
+        long truncated;
+        long timedOut;
+        long activeConsumerChanges;
+        long declared;
+        long deleted;
+        long autoDeleted;
+        long purged;
+        long settledInTransactions;
+        long remote;
+        long remoteRedelivered;
+        long transientPublishes;
+
+        @Override
+        public String toString() {
+            return "%,d messages sent: %,d confirmed, %,d refused, %,d failed; %,d deliveries: %,d marked, %,d for another time, %,d of the dead, %,d after a delay, %,d large, %,d numbered by their publishers; %,d acknowledged, %,d returned, %,d transactions; %,d times a group was led anew; %,d offsets of streams read, %,d let go; %,d deliveries timed out; %,d hand-overs to a next consumer; %,d queues declared, %,d deleted, %,d went by themselves; %,d messages purged; %,d deliveries settled in transactions; %,d deliveries to nodes without members, %,d of them marked; %,d times these published to a queue that comes and goes"
+                    .formatted(
+                            sent,
+                            confirmed,
+                            rejected,
+                            failed,
+                            delivered,
+                            redelivered,
+                            repeated,
+                            dead,
+                            afterDelay,
+                            large,
+                            numbered,
+                            acked,
+                            requeued,
+                            commits,
+                            leaderChanges,
+                            streamed,
+                            truncated,
+                            timedOut,
+                            activeConsumerChanges,
+                            declared,
+                            deleted,
+                            autoDeleted,
+                            purged,
+                            settledInTransactions,
+                            remote,
+                            remoteRedelivered,
+                            transientPublishes);
+        }
+
+        void add(Counts other) {
+            sent += other.sent;
+            confirmed += other.confirmed;
+            rejected += other.rejected;
+            failed += other.failed;
+            delivered += other.delivered;
+            redelivered += other.redelivered;
+            repeated += other.repeated;
+            acked += other.acked;
+            requeued += other.requeued;
+            dead += other.dead;
+            afterDelay += other.afterDelay;
+            commits += other.commits;
+            large += other.large;
+            leaderChanges += other.leaderChanges;
+            numbered += other.numbered;
+            streamed += other.streamed;
+            readFromFollowers += other.readFromFollowers;
+            truncated += other.truncated;
+            timedOut += other.timedOut;
+            activeConsumerChanges += other.activeConsumerChanges;
+            declared += other.declared;
+            deleted += other.deleted;
+            autoDeleted += other.autoDeleted;
+            purged += other.purged;
+            settledInTransactions += other.settledInTransactions;
+            remote += other.remote;
+            remoteRedelivered += other.remoteRedelivered;
+            transientPublishes += other.transientPublishes;
+        }
+    }
+
+    final Counts counts = new Counts();
+    private final SimTopology topology;
+    private final QueueContentChecker contents;
+
+    private final Map<Long, SentMessage> sent = new HashMap<>();
+    private final Map<Long, PublishOutcome> outcomes = new LinkedHashMap<>();
+    private final Map<Long, Long> sentNanos = new HashMap<>();
+
+    /// How long publishers at nodes without members waited for each answer, in the order of answers.
+    final List<Long> waitedNanos = new ArrayList<>();
+
+    /// By queue: ids of messages that were delivered from it.
+    private final Map<Long, Set<Long>> deliveredFrom = new HashMap<>();
+
+    private final Set<Long> delivered = new HashSet<>();
+
+    /// By queue: messages up to that id may have been purged.
+    private final Map<Long, Long> purgedUpTo = new HashMap<>();
+
+    private final Map<Long, List<Purge>> purges = new HashMap<>();
+    private final Map<MessageKey, DeliveryRecord> deliveries = new HashMap<>();
+
+    /// Numbers of messages whose publishers number them, by queue and id.
+    private final Map<MessageKey, Long> numbered = new HashMap<>();
+
+    /// By reader, publisher and queue: the last message that was not marked.
+    private final Map<OrderKey, Long> lastInOrder = new HashMap<>();
+
+    private long nextId = 1;
+
+    /// What a leader has purged: everything that was ready below `tail`.
+    private record Purge(int node, int term, long tail, long nanos) {}
+
+    /// A number in a queue.
+    private record MessageKey(long queue, long sequence) {}
+
+    private record OrderKey(long reader, long publisher, long queue, int priority) {}
+
+    private static final class DeliveryRecord {
+        final long id;
+
+        /// When a transaction settled it for good, or -1.
+        int committedInTerm = -1;
+
+        /// Who led when it was acknowledged, or -1.
+        int ackedAtNode = -1;
+
+        int ackedInTerm;
+
+        /// Where it was delivered last.
+        String last;
+
+        long lastNanos;
+        int lastTerm;
+
+        DeliveryRecord(long id, String last, long lastNanos, int lastTerm) {
+            this.id = id;
+            this.last = last;
+            this.lastNanos = lastNanos;
+            this.lastTerm = lastTerm;
+        }
+    }
+
+    /// @param alone see [QueueContents]
+    MessageChecker(SimTopology topology, boolean singleVoter) {
+        this.topology = topology;
+        this.contents = new QueueContentChecker(topology, this, singleVoter);
+    }
+
+    QueueContentChecker contents() {
+        return contents;
+    }
+
+    /// Letters of the dead and what was delayed may be in a queue twice: a leader ended in between.
+    boolean mayBeDuplicated(long id, long queue) {
+        return topology.kindOf(queue) == SimTopology.Kind.DEAD
+                || Objects.requireNonNull(sent.get(id)).delayMs() > 0;
+    }
+
+    /// Where it was sent to, but for queues that are gone.
+    private List<Long> targets(SentMessage message) {
+        return message.queues().stream()
+                .filter(
+                        queue ->
+                                topology.kindOf(queue) != SimTopology.Kind.DEAD
+                                        && !topology.isDeleted(queue))
+                .toList();
+    }
+
+    long newId() {
+        return nextId++;
+    }
+
+    void onSent(SentMessage message, long nanos) {
+        counts.sent++;
+        sentNanos.put(message.id(), nanos);
+        sent.put(message.id(), message);
+    }
+
+    void onPublishOutcome(long id, PublishOutcome outcome) {
+        PublishOutcome before = outcomes.put(id, outcome);
+        require(before == null, "message %d was answered twice: %s and %s", id, before, outcome);
+        switch (outcome) {
+            case CONFIRMED -> {
+                counts.confirmed++;
+                SentMessage message = Objects.requireNonNull(sent.get(id));
+                if (message.delayMs() == 0) {
+                    for (long queue : targets(message)) {
+                        require(
+                                contents.contains(queue, id),
+                                "message %d is confirmed, and queue %d did not take it",
+                                id,
+                                queue);
+                    }
+                }
+            }
+            case REJECTED -> {
+                counts.rejected++;
+                require(!delivered.contains(id), "message %d was delivered and is refused", id);
+            }
+            case FAILED -> counts.failed++;
+        }
+    }
+
+    /// A publisher at a node without members is answered.
+    void onRemoteOutcome(long id, long nanos) {
+        waitedNanos.add(nanos - Objects.requireNonNull(sentNanos.get(id)));
+    }
+
+    /// A delivery to a client of a node without members.
+    ///
+    /// @param reader differs from session to session
+    void onRemoteDelivery(long reader, QueueView queue, Delivery delivery) {
+        SentMessage message = checkContent(queue, delivery);
+        if (!delivery.redelivered()) {
+            checkOrder(reader, message, queue, delivery, describe(queue, delivery));
+        }
+        delivered.add(message.id());
+        deliveredFrom.computeIfAbsent(queue.id(), q -> new HashSet<>()).add(message.id());
+        counts.remote++;
+        counts.remoteRedelivered += delivery.redelivered() ? 1 : 0;
+    }
+
+    private static String describe(QueueView queue, Delivery delivery) {
+        return "%s, number %d".formatted(queue.name(), delivery.sequence());
+    }
+
+    /// What was sent and is delivered here, as it was sent.
+    private SentMessage checkContent(QueueView queue, Delivery delivery) {
+        ByteBuffer body = delivery.message().body();
+        String location = describe(queue, delivery);
+        require(body.remaining() >= Long.BYTES, "%s: a body of %d bytes", location, body.remaining());
+        long id = body.getLong(body.position());
+        SentMessage message = sent.get(id);
+        require(message != null, "%s: nobody sent message %d", location, id);
+        Objects.requireNonNull(message);
+        require(
+                body.equals(ByteBuffer.wrap(message.body())),
+                "%s: the body of message %d is not what was sent",
+                location,
+                id);
+        require(
+                message.queues().contains(queue.id()),
+                "%s: message %d was not sent there",
+                location,
+                id);
+        require(
+                outcomes.get(id) != PublishOutcome.REJECTED,
+                "%s: message %d was refused",
+                location,
+                id);
+        Long there = contents.messageAt(queue.id(), delivery.sequence());
+        require(
+                there != null && there == id,
+                "%s is message %d and members have put %s there",
+                location,
+                id,
+                there);
+        return message;
+    }
+
+    /// @param reader differs from session to session
+    SentMessage onDelivered(SimHost host, long reader, QueueView queue, Delivery delivery) {
+        SentMessage message = checkContent(queue, delivery);
+        long id = message.id();
+        String location = describe(queue, delivery);
+        require(
+                topology.kindOf(queue.id()) == SimTopology.Kind.DEAD
+                        || host.nanos() - Objects.requireNonNull(sentNanos.get(id))
+                                >= (message.delayMs() - SimTopology.MAX_CLOCK_SKEW_MS) * 1_000_000,
+                "%s: message %d comes too early",
+                location,
+                id);
+        if (!topology.isStream(queue.id())) {
+            checkRedelivery(host, queue, delivery, id, location);
+        }
+        if (!delivery.redelivered()) {
+            checkOrder(reader, message, queue, delivery, location);
+        }
+        delivered.add(id);
+        deliveredFrom.computeIfAbsent(queue.id(), q -> new HashSet<>()).add(id);
+        count(message, queue, delivery);
+        return message;
+    }
+
+    private void checkRedelivery(SimHost host, QueueView queue, Delivery delivery, long id, String location) {
+        String where =
+                "node %d in term %d at %d ms%s"
+                        .formatted(
+                                host.node(),
+                                host.leadingTerm(queue.group()),
+                                host.nanos() / 1_000_000,
+                                delivery.redelivered() ? ", marked" : "");
+        int term = host.leadingTerm(queue.group());
+        DeliveryRecord fresh = new DeliveryRecord(id, where, host.nanos(), term);
+        DeliveryRecord before = deliveries.putIfAbsent(new MessageKey(queue.id(), delivery.sequence()), fresh);
+        checkNotDuplicated(queue, delivery, id, location);
+        if (!delivery.redelivered()) {
+            checkNotPurged(host, queue, delivery, location);
+        }
+        if (before == null) {
+            return;
+        }
+        counts.repeated++;
+        require(before.id == id, "%s was message %d and is message %d", location, before.id, id);
+        // One that left before its leadership ended may arrive behind the next one's; and who does
+        // not know yet that another leads goes on for a moment.
+        require(
+                delivery.redelivered()
+                        || term < before.lastTerm
+                        || host.nanos() - before.lastNanos < SimBroker.MAX_TASK_DELAY_NANOS,
+                "%s: message %d comes again unmarked, from %s; before from %s",
+                location,
+                id,
+                where,
+                before.last);
+        before.last = where;
+        before.lastNanos = host.nanos();
+        before.lastTerm = term;
+        // Who was replaced and has not heard of it takes its own commit for failed, and gives the
+        // message once more.
+        require(
+                before.committedInTerm < 0 || term < before.committedInTerm,
+                "%s: message %d was settled by a commit",
+                location,
+                id);
+        require(
+                before.ackedAtNode != host.node()
+                        || before.ackedInTerm != host.leadingTerm(queue.group()),
+                "%s: message %d was acknowledged and comes again",
+                location,
+                id);
+        before.ackedAtNode = -1;
+    }
+
+    private void checkNotPurged(SimHost host, QueueView queue, Delivery delivery, String location) {
+        for (Purge purge : purges.getOrDefault(queue.id(), List.of())) {
+            require(
+                    purge.node != host.node()
+                            || purge.term != host.leadingTerm(queue.group())
+                            || delivery.sequence() >= purge.tail
+                            || host.nanos() - purge.nanos < ConsumerChecker.MAX_ROUND_TRIP_NANOS,
+                    "%s was purged and comes",
+                    location);
+        }
+    }
+
+    /// What was sent so far may be gone: somebody purges the queue.
+    void mayBePurged(QueueView queue) {
+        purgedUpTo.put(queue.id(), nextId - 1);
+    }
+
+    /// @param term that the host led when the purge was asked for
+    /// @param tail of the queue at that moment
+    void onPurged(SimHost host, int term, QueueView queue, long tail, long messages) {
+        mayBePurged(queue);
+        counts.purged += messages;
+        if (term >= 0 && term == host.leadingTerm(queue.group())) {
+            purges.computeIfAbsent(queue.id(), q -> new ArrayList<>())
+                    .add(new Purge(host.node(), term, tail, host.nanos()));
+        }
+    }
+
+    /// A queue has a message once whose publisher numbers it; letters of the dead may be there twice.
+    private void checkNotDuplicated(QueueView queue, Delivery delivery, long id, String location) {
+        SentMessage message = Objects.requireNonNull(sent.get(id));
+        if (message.publishId() != null && topology.kindOf(queue.id()) != SimTopology.Kind.DEAD) {
+            Long before = numbered.putIfAbsent(new MessageKey(queue.id(), id), delivery.sequence());
+            counts.numbered += before == null ? 1 : 0;
+            require(
+                    before == null || before == delivery.sequence(),
+                    "%s: message %d of a publisher that numbers them is number %d, too",
+                    location,
+                    id,
+                    before);
+        }
+    }
+
+    /// Dead letters and delayed messages take their own time, and are published by the broker.
+    private void checkOrder(
+            long reader, SentMessage message, QueueView queue, Delivery delivery, String location) {
+        if (topology.kindOf(queue.id()) == SimTopology.Kind.DEAD || message.delayMs() > 0) {
+            return;
+        }
+        OrderKey order =
+                new OrderKey(
+                        reader,
+                        message.publisher(),
+                        queue.id(),
+                        (int) (delivery.sequence() >>> 56));
+        Long last = lastInOrder.put(order, message.id());
+        require(
+                last == null || last < message.id(),
+                "%s: message %d comes after %s of the same publisher",
+                location,
+                message.id(),
+                last);
+    }
+
+    private void count(SentMessage message, QueueView queue, Delivery delivery) {
+        counts.delivered++;
+        counts.streamed += topology.isStream(queue.id()) ? 1 : 0;
+        counts.redelivered += delivery.redelivered() ? 1 : 0;
+        counts.dead += topology.kindOf(queue.id()) == SimTopology.Kind.DEAD ? 1 : 0;
+        counts.afterDelay += message.delayMs() > 0 ? 1 : 0;
+        counts.large += message.size() >= SimQueueClients.LARGE_BYTES ? 1 : 0;
+    }
+
+    /// A delivery is acknowledged.
+    ///
+    /// @param term that the host led when it delivered, or -1: whoever leads anew does not know the delivery
+    void onAcked(SimHost host, int term, QueueView queue, long sequence) {
+        counts.acked++;
+        if (term >= 0 && term == host.leadingTerm(queue.group())) {
+            DeliveryRecord seen = Objects.requireNonNull(deliveries.get(new MessageKey(queue.id(), sequence)));
+            seen.ackedAtNode = host.node();
+            seen.ackedInTerm = term;
+        }
+    }
+
+    /// A transaction that settles it is committed; `term` as above.
+    void onCommitted(SimHost host, int term, QueueView queue, long sequence) {
+        counts.commits++;
+        if (term >= 0 && term == host.leadingTerm(queue.group())) {
+            Objects.requireNonNull(deliveries.get(new MessageKey(queue.id(), sequence))).committedInTerm =
+                    term;
+        }
+    }
+
+    void onLeaderChange(int group) {
+        counts.leaderChanges++;
+    }
+
+    /// What was confirmed and has never been delivered from a queue that it went to. What streams have is told by those who read them.
+    List<SentMessage> missing() {
+        List<SentMessage> missing = new ArrayList<>();
+        outcomes.forEach(
+                (id, outcome) -> {
+                    SentMessage message = Objects.requireNonNull(sent.get(id));
+                    if (outcome == PublishOutcome.CONFIRMED && !isFullyDelivered(message)) {
+                        missing.add(message);
+                    }
+                });
+        return missing;
+    }
+
+    private boolean isFullyDelivered(SentMessage message) {
+        return targets(message).stream()
+                .allMatch(
+                        queue ->
+                                topology.isStream(queue)
+                                        || purgedUpTo.getOrDefault(queue, -1L) >= message.id()
+                                        || wasDelivered(message, queue)
+                                        || message.queues().stream()
+                                                .anyMatch(dead -> wasDeadLettered(message, dead)));
+    }
+
+    private boolean wasDelivered(SentMessage message, long queue) {
+        return deliveredFrom.getOrDefault(queue, Set.of()).contains(message.id());
+    }
+
+    private boolean wasDeadLettered(SentMessage message, long queue) {
+        return topology.kindOf(queue) == SimTopology.Kind.DEAD && wasDelivered(message, queue);
+    }
+}

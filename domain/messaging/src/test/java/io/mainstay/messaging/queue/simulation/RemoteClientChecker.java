@@ -1,0 +1,79 @@
+package io.mainstay.messaging.queue.simulation;
+
+import static io.mainstay.kernel.group.SimHost.require;
+
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.QueueView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/// What clients of a [FarNode] must not notice of leaders that fail and change.
+///
+/// - What is in hand stays there: nobody is given it as well, as long as the connection stands.
+/// - Whatever comes a second time is marked: so may what was acknowledged, if a leader fails that had not written it down.
+/// - Where one consumer is served, messages come in their order, marked or not.
+final class RemoteClientChecker {
+
+    private final SimTopology topology;
+    private final Map<MessageKey, Ownership> ownerships = new HashMap<>();
+
+    /// By queue that serves one consumer: the last that came for the first time.
+    private final Map<Long, Long> latest = new HashMap<>();
+
+    private record MessageKey(long queue, long sequence) {}
+
+    /// @param holder `null`: it went back
+    private record Ownership(@Nullable SimRemoteSubscription owner, boolean settled) {}
+
+    RemoteClientChecker(SimTopology topology) {
+        this.topology = topology;
+    }
+
+    void onDelivered(SimRemoteSubscription to, QueueView queue, Delivery delivery) {
+        long sequence = delivery.sequence();
+        Ownership before = ownerships.put(new MessageKey(queue.id(), sequence), new Ownership(to, false));
+        if (before == null) {
+            if (topology.kindOf(queue.id()) == SimTopology.Kind.FAR_SINGLE) {
+                Long last = latest.put(queue.id(), sequence);
+                require(
+                        last == null || last < sequence,
+                        "%s: number %d comes first after %s",
+                        queue.name(),
+                        sequence,
+                        last);
+            }
+            return;
+        }
+        require(
+                delivery.redelivered(),
+                "%s, number %d: comes to %s again and is not marked",
+                queue.name(),
+                sequence,
+                to);
+        SimRemoteSubscription owner = before.owner;
+        require(
+                owner == null
+                        || before.settled
+                        || owner.isClosed()
+                        || owner.node().wasRecentlyDisconnected()
+                        || to.node().wasRecentlyDisconnected(),
+                "%s, number %d: comes to %s, and %s has it in hand",
+                queue.name(),
+                sequence,
+                to,
+                owner);
+    }
+
+    /// It is acknowledged.
+    void onAcked(SimRemoteSubscription by, QueueView queue, long sequence) {
+        ownerships.put(new MessageKey(queue.id(), sequence), new Ownership(by, true));
+    }
+
+    /// It went back.
+    void onRequeued(QueueView queue, long sequence) {
+        ownerships.put(new MessageKey(queue.id(), sequence), new Ownership(null, false));
+    }
+}

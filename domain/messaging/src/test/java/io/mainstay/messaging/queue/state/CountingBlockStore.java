@@ -1,0 +1,57 @@
+package io.mainstay.messaging.queue.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.blocks.BlockStore;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Blocks by handle, as long as they are in use.
+final class CountingBlockStore implements BlockStore {
+
+    final Map<Long, long[]> blocks = new HashMap<>();
+
+    /// How many were put in all, and how often one was asked for.
+    long putCount;
+
+    int getCount;
+
+    /// Takes nothing as long as the disk is full.
+    boolean full;
+
+    @Override
+    public long put(long[] block) {
+        if (full) {
+            return 0;
+        }
+        blocks.put(++putCount, block);
+        return putCount;
+    }
+
+    @Override
+    public long[] get(long handle) {
+        getCount++;
+        return blocks.get(handle).clone();
+    }
+
+    @Override
+    public void free(long handle) {
+        assertThat(blocks.remove(handle)).as("block %d", handle).isNotNull();
+    }
+
+    @Override
+    public void sync() {}
+
+    @Override
+    public void onSnapshotDurable() {}
+
+    @Override
+    public void onRestored(Iterable<Long> handles) {
+        List<Long> used = new ArrayList<>();
+        handles.forEach(used::add);
+        assertThat(blocks.keySet()).containsAll(used);
+    }
+}

@@ -1,0 +1,148 @@
+package io.mainstay.messaging.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.question.RpcTransport;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.messaging.api.Topology;
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.topology.view.VhostPermissionTable;
+import io.mainstay.messaging.topology.view.PersistentMap;
+import io.mainstay.messaging.topology.view.ImmutableTopologyView;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/// A change is answered when the other nodes have said that they show it, and not earlier.
+class ClusterWideTopologyTest {
+
+    private static final ByteBuffer YES = ByteBuffer.allocate(1).put(0, (byte) 1);
+
+    /// Answers changes when the test says so.
+    private static final class FakeLocalTopology implements Topology {
+        final Queue<CompletableFuture<TopologyOutcome>> changes = new ArrayDeque<>();
+        private long revision;
+
+        @Override
+        public TopologyView view() {
+            return new ImmutableTopologyView(
+                    revision,
+                    PersistentMap.empty(),
+                    PersistentMap.empty(),
+                    VhostPermissionTable.NONE,
+                    Map.of());
+        }
+
+        @Override
+        public CompletableFuture<TopologyOutcome> change(TopologyChange change) {
+            CompletableFuture<TopologyOutcome> response = new CompletableFuture<>();
+            changes.add(response);
+            return response;
+        }
+
+        @Override
+        public CompletableFuture<Void> awaitLatest() {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public CompletableFuture<TopologyOutcome> onConnectionClosed(String owner) {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    /// One other node, which answers when the test says so.
+    private static final class FakePeer implements RpcTransport {
+        final Queue<CompletableFuture<ByteBuffer>> requests = new ArrayDeque<>();
+
+        @Override
+        public int self() {
+            return 1;
+        }
+
+        @Override
+        public Set<Integer> others() {
+            return Set.of(2);
+        }
+
+        @Override
+        public CompletionStage<ByteBuffer> call(int node, ByteBuffer request, Duration timeout) {
+            CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
+            requests.add(response);
+            return response;
+        }
+
+        @Override
+        public void serve(Handler handler) {}
+    }
+
+    private final FakeLocalTopology local = new FakeLocalTopology();
+    private final FakePeer peer = new FakePeer();
+    private final ClusterWideTopology clusterTopology =
+            new ClusterWideTopology(local, new PeerRpc(peer), node -> true);
+
+    private CompletableFuture<TopologyOutcome> change() {
+        return clusterTopology.change(new TopologyChange.DeleteVhost("any"));
+    }
+
+    private void makeVisibleLocally() {
+        local.revision++;
+        clusterTopology.onVisibleLocally(local.revision);
+    }
+
+    private void completeLocalChange() {
+        local.changes.remove().complete(TopologyOutcome.Done.CHANGED);
+    }
+
+    private void confirmOnPeer() {
+        peer.requests.remove().complete(YES.duplicate());
+    }
+
+    @Test
+    void changeCompletesWhenVisibleOnThePeer() {
+        CompletableFuture<TopologyOutcome> first = change();
+        makeVisibleLocally();
+        completeLocalChange();
+        assertThat(first).isNotDone();
+        confirmOnPeer();
+        assertThat(first).isCompleted();
+    }
+
+    @Test
+    void changeAppliedAfterTheRequestStartsANewRound() {
+        CompletableFuture<TopologyOutcome> first = change();
+        CompletableFuture<TopologyOutcome> second = change();
+        makeVisibleLocally();
+        completeLocalChange();
+        makeVisibleLocally();
+        confirmOnPeer();
+        assertThat(first).isCompleted();
+        completeLocalChange();
+        assertThat(second).isNotDone();
+        confirmOnPeer();
+        assertThat(second).isCompleted();
+    }
+
+    @Test
+    void unresponsiveNodeIsWaitedForOnlyOnce() {
+        CompletableFuture<TopologyOutcome> first = change();
+        makeVisibleLocally();
+        completeLocalChange();
+        peer.requests.remove().completeExceptionally(new IllegalStateException("too late"));
+        assertThat(first).isCompleted();
+        CompletableFuture<TopologyOutcome> second = change();
+        makeVisibleLocally();
+        completeLocalChange();
+        assertThat(second).isCompleted();
+    }
+}

@@ -1,0 +1,61 @@
+package io.mainstay.messaging.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyOutcome.Done;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.api.TopologyOutcome.Unknown;
+import io.mainstay.platform.sim.SimClock;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// A node that starts while its cluster elects a leader.
+class StartupChangeRetrierTest {
+
+    private static final Rejected NO_LEADER = new Rejected(Reason.UNAVAILABLE, "no leader");
+
+    private final SimClock clock = new SimClock(0);
+    private final ArrayDeque<TopologyOutcome> outcomes = new ArrayDeque<>();
+
+    private CompletableFuture<TopologyOutcome> next() {
+        return CompletableFuture.completedFuture(outcomes.remove());
+    }
+
+    @Test
+    void failedChangeIsRetried() throws Exception {
+        outcomes.addAll(List.of(new Unknown("silent"), NO_LEADER, new Done(null, true)));
+        StartupChangeRetrier.applyWithRetry(this::next, Duration.ofMinutes(1), () -> false, clock);
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void retriesContinueWhilePeersAreUnreachable() throws Exception {
+        outcomes.addAll(List.of(NO_LEADER, NO_LEADER, new Done(null, true)));
+        StartupChangeRetrier.applyWithRetry(this::next, Duration.ZERO, () -> true, clock);
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void retriesStopOnTimeoutOrPermanentRejection() {
+        outcomes.addAll(List.of(NO_LEADER, new Done(null, true)));
+        assertThatThrownBy(() -> StartupChangeRetrier.applyWithRetry(this::next, Duration.ZERO, () -> false, clock))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("no leader");
+        outcomes.clear();
+        outcomes.add(new Rejected(Reason.ACCESS_REFUSED, "never"));
+        assertThatThrownBy(
+                        () ->
+                                StartupChangeRetrier.applyWithRetry(
+                                        this::next, Duration.ofMinutes(1), () -> false, clock))
+                .hasMessageContaining("never");
+    }
+}
