@@ -79,7 +79,7 @@ public final class RestoredNode {
                     messaging.queues(),
                     messaging.ready(),
                     services.get(AccessControl.class).users().size(),
-                    services.get(io.mainstay.log.api.Logs.class).topics().all().size(),
+                    services.get(io.mainstay.log.api.TopicStore.class).topics().all().size(),
                     transactions.totals().open(),
                     transactions.jobs().all().size());
         }

@@ -17,22 +17,22 @@ import io.mainstay.kernel.cluster.PlacementCommand;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.log.command.AclCommand;
-import io.mainstay.log.command.ConsumerCommand;
+import io.mainstay.log.command.ConsumerGroupCommand;
 import io.mainstay.log.command.GroupSettingCommand;
-import io.mainstay.log.command.LogCommand;
-import io.mainstay.log.command.LogCommandCodec;
+import io.mainstay.log.command.PartitionCommand;
+import io.mainstay.log.command.PartitionCommandCodec;
 import io.mainstay.log.command.QuotaCommand;
 import io.mainstay.log.command.ShareCommand;
-import io.mainstay.log.command.TopicCommand;
-import io.mainstay.log.command.TopicCommandCodec;
+import io.mainstay.log.command.TopicMetadataCommand;
+import io.mainstay.log.command.TopicMetadataCommandCodec;
 import io.mainstay.log.state.AclsMachine;
-import io.mainstay.log.state.ConsumersMachine;
+import io.mainstay.log.state.ConsumerGroupsMachine;
 import io.mainstay.log.state.GroupSettingsMachine;
-import io.mainstay.log.state.LogMachine;
+import io.mainstay.log.state.PartitionsMachine;
 import io.mainstay.log.state.QuotasMachine;
 import io.mainstay.log.state.SharesMachine;
 import io.mainstay.log.state.TopicsMachine;
-import io.mainstay.log.state.TransactionsMachine;
+import io.mainstay.log.state.ProducerTransactionsMachine;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.state.QueueMachine;
@@ -142,24 +142,24 @@ final class MachineCatalog {
                             _ -> FindingCommand.LEVEL),
                     Machine.of(
                             () -> new TopicsMachine(() -> new SlotMap(2)),
-                            TopicCommand.class,
-                            TopicCommandCodec::encode,
-                            TopicCommandCodec::level),
+                            TopicMetadataCommand.class,
+                            TopicMetadataCommandCodec::encode,
+                            TopicMetadataCommandCodec::level),
                     Machine.of(
-                            () -> new LogMachine(BlockStore.NONE),
-                            LogCommand.class,
+                            () -> new PartitionsMachine(BlockStore.NONE),
+                            PartitionCommand.class,
                             PayloadCommands::encode,
-                            LogCommandCodec::level),
+                            PartitionCommandCodec::level),
                     Machine.of(
-                            ConsumersMachine::new,
-                            ConsumerCommand.class,
-                            ConsumerCommand::encode,
-                            ConsumerCommand::level),
+                            ConsumerGroupsMachine::new,
+                            ConsumerGroupCommand.class,
+                            ConsumerGroupCommand::encode,
+                            ConsumerGroupCommand::level),
                     Machine.of(
-                            TransactionsMachine::new,
-                            io.mainstay.log.command.TransactionCommand.class,
-                            io.mainstay.log.command.TransactionCommand::encode,
-                            io.mainstay.log.command.TransactionCommand::level),
+                            ProducerTransactionsMachine::new,
+                            io.mainstay.log.command.ProducerTransactionCommand.class,
+                            io.mainstay.log.command.ProducerTransactionCommand::encode,
+                            io.mainstay.log.command.ProducerTransactionCommand::level),
                     Machine.of(
                             AclsMachine::new,
                             AclCommand.class,

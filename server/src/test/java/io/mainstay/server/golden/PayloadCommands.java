@@ -1,8 +1,8 @@
 package io.mainstay.server.golden;
 
 import io.mainstay.log.command.BatchHeader;
-import io.mainstay.log.command.LogCommand;
-import io.mainstay.log.command.LogCommandCodec;
+import io.mainstay.log.command.PartitionCommand;
+import io.mainstay.log.command.PartitionCommandCodec;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 
@@ -48,21 +48,21 @@ final class PayloadCommands {
         return out.put(rest).flip();
     }
 
-    static ByteBuffer encode(LogCommand command) {
+    static ByteBuffer encode(PartitionCommand command) {
         return switch (command) {
-            case LogCommand.Append c ->
-                    LogCommandCodec.append(
+            case PartitionCommand.Append c ->
+                    PartitionCommandCodec.append(
                             c.partition(), c.leaderEpoch(), c.end(), batch(0, c.header()));
-            case LogCommand.CheckedAppend c ->
-                    LogCommandCodec.checked(encode(c.append()), c.transaction(), c.check());
-            case LogCommand.Open c -> LogCommandCodec.open(c.partition());
-            case LogCommand.Delete c -> LogCommandCodec.delete(c.partition());
-            case LogCommand.Truncate c -> LogCommandCodec.truncate(c.partition(), c.from());
-            case LogCommand.Rewrite c ->
-                    LogCommandCodec.rewrite(
+            case PartitionCommand.CheckedAppend c ->
+                    PartitionCommandCodec.checked(encode(c.append()), c.transaction(), c.check());
+            case PartitionCommand.Open c -> PartitionCommandCodec.open(c.partition());
+            case PartitionCommand.Delete c -> PartitionCommandCodec.delete(c.partition());
+            case PartitionCommand.Truncate c -> PartitionCommandCodec.truncate(c.partition(), c.from());
+            case PartitionCommand.Rewrite c ->
+                    PartitionCommandCodec.rewrite(
                             c.partition(), c.pass(), batch(c.baseOffset(), c.header()));
-            case LogCommand.Compacted c ->
-                    LogCommandCodec.compacted(
+            case PartitionCommand.FinishCompaction c ->
+                    PartitionCommandCodec.finishCompaction(
                             c.partition(), c.pass(), c.start(), c.end(), c.batches());
         };
     }
@@ -77,8 +77,8 @@ final class PayloadCommands {
                 .putInt(0) // CRC
                 .putShort(header.attributes())
                 .putInt(header.lastOffsetDelta())
-                .putLong(header.newestMs())
-                .putLong(header.newestMs())
+                .putLong(header.maxTimestampMs())
+                .putLong(header.maxTimestampMs())
                 .putLong(header.producerId())
                 .putShort(header.producerEpoch())
                 .putInt(header.sequence())

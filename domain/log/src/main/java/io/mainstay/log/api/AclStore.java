@@ -7,12 +7,12 @@ import java.util.concurrent.CompletableFuture;
 public interface AclStore {
 
     /// How many there may be.
-    int MOST = 10_000;
+    int MAX_ACLS = 10_000;
 
-    Acls present();
+    AclSet current();
 
     /// Adds some and removes others, all in one step. What is there already, or is not, is no error.
     ///
     /// @return empty when this node goes by it, otherwise why nothing happened
-    CompletableFuture<String> change(Collection<Acl> added, Collection<Acl> removed);
+    CompletableFuture<String> change(Collection<KafkaAcl> added, Collection<KafkaAcl> removed);
 }

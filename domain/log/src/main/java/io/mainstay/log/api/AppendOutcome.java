@@ -20,10 +20,10 @@ public sealed interface AppendOutcome {
     ///
     /// @param message for people
     /// @param records the invalid ones, if single records are the reason
-    record Refused(Reason reason, String message, List<RecordError> records)
+    record Rejected(Reason reason, String message, List<RecordError> records)
             implements AppendOutcome {
 
-        public Refused(Reason reason, String message) {
+        public Rejected(Reason reason, String message) {
             this(reason, message, List.of());
         }
     }
@@ -40,7 +40,7 @@ public sealed interface AppendOutcome {
         /// This node does not lead the partition.
         NOT_LEADER,
         /// Its length, format number or checksum is impossible, as after damage on its way.
-        BROKEN,
+        CORRUPT,
         /// It or one of its records breaks a rule of the protocol or of the topic.
         INVALID,
         /// The timestamp of a record is outside the topic's bounds.
@@ -51,7 +51,7 @@ public sealed interface AppendOutcome {
         SEQUENCE_GAP,
         /// The partition does not know its producer, and it is not that producer's first batch.
         /// The producer retries, beginning with its oldest unacknowledged batch.
-        NOT_FIRST,
+        NOT_FIRST_BATCH,
         /// Its transactional id is unknown, or belongs to another producer id.
         UNKNOWN_PRODUCER,
         /// It is not transactional, but its producer has a transaction open in the partition.
@@ -59,7 +59,7 @@ public sealed interface AppendOutcome {
         /// Its producer's previous transaction is still being completed; the producer retries.
         CONCURRENT_TRANSACTION,
         /// A newer instance of its producer has begun.
-        OLD_PRODUCER,
+        PRODUCER_FENCED,
         /// It belongs to a transaction that its producer has not opened, or not with this partition.
         NO_TRANSACTION,
         /// Too much is under way, or the disk is full: later, perhaps.

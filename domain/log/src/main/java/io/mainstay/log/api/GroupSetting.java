@@ -24,7 +24,7 @@ public enum GroupSetting {
             15_000,
             60_000,
             "how long a member has a record before another one gets it"),
-    SHARE_DELIVERIES(
+    SHARE_DELIVERY_LIMIT(
             "share.delivery.count.limit", "5", 2, 10, "how often a record is given, at most"),
     SHARE_SESSION_MS(
             "share.session.timeout.ms",
@@ -32,7 +32,7 @@ public enum GroupSetting {
             45_000,
             60_000,
             "how long a member of a share group may be silent"),
-    SHARE_BEAT_MS(
+    SHARE_HEARTBEAT_MS(
             "share.heartbeat.interval.ms",
             "5000",
             5_000,
@@ -44,53 +44,53 @@ public enum GroupSetting {
             45_000,
             60_000,
             "how long a member of a consumer group may be silent, with group.protocol=consumer"),
-    CONSUMER_BEAT_MS(
+    CONSUMER_HEARTBEAT_MS(
             "consumer.heartbeat.interval.ms",
             "5000",
             5_000,
             15_000,
             "how often a member of a consumer group beats, with group.protocol=consumer"),
-    DEAD_LETTERS(
+    DEAD_LETTER_TOPIC(
             "errors.deadletterqueue.topic.name",
             "",
             "topic that gets what no member of a share group takes; none: such records are passed over"),
-    DEAD_LETTER_COPIES(
+    DEAD_LETTER_COPY_RECORD(
             "errors.deadletterqueue.copy.record.enable",
             "false",
             List.of("false", "true"),
             "whether a dead letter has the record itself, and not only where it was");
 
     /// Of a topic that clients may write to.
-    private static final Pattern NAME = Pattern.compile("(?!__)[a-zA-Z0-9._-]{0,249}");
+    private static final Pattern TOPIC_NAME = Pattern.compile("(?!__)[a-zA-Z0-9._-]{0,249}");
 
     private final String key;
-    private final String usual;
+    private final String defaultValue;
     private final List<String> choices;
-    private final int least;
-    private final int most;
-    private final String meaning;
+    private final int min;
+    private final int max;
+    private final String description;
 
     /// The name of a topic, or none.
-    GroupSetting(String key, String usual, String meaning) {
-        this(key, usual, List.of(), 0, 0, meaning);
+    GroupSetting(String key, String defaultValue, String description) {
+        this(key, defaultValue, List.of(), 0, 0, description);
     }
 
-    GroupSetting(String key, String usual, List<String> choices, String meaning) {
-        this(key, usual, choices, 0, 0, meaning);
+    GroupSetting(String key, String defaultValue, List<String> choices, String description) {
+        this(key, defaultValue, choices, 0, 0, description);
     }
 
-    GroupSetting(String key, String usual, int least, int most, String meaning) {
-        this(key, usual, List.of(), least, most, meaning);
+    GroupSetting(String key, String defaultValue, int min, int max, String description) {
+        this(key, defaultValue, List.of(), min, max, description);
     }
 
     GroupSetting(
-            String key, String usual, List<String> choices, int least, int most, String meaning) {
+            String key, String defaultValue, List<String> choices, int min, int max, String description) {
         this.key = key;
-        this.usual = usual;
+        this.defaultValue = defaultValue;
         this.choices = choices;
-        this.least = least;
-        this.most = most;
-        this.meaning = meaning;
+        this.min = min;
+        this.max = max;
+        this.description = description;
     }
 
     public String key() {
@@ -98,16 +98,16 @@ public enum GroupSetting {
     }
 
     /// The value of a group that says nothing.
-    public String usual() {
-        return usual;
+    public String defaultValue() {
+        return defaultValue;
     }
 
-    public String meaning() {
-        return meaning;
+    public String description() {
+        return description;
     }
 
     public boolean isNumber() {
-        return most > 0;
+        return max > 0;
     }
 
     public static @Nullable GroupSetting of(String key) {
@@ -120,24 +120,24 @@ public enum GroupSetting {
     }
 
     /// What is wrong with changes of settings; `null` if nothing is.
-    public static @Nullable String wrong(Map<String, @Nullable String> changes) {
+    public static @Nullable String validate(Map<String, @Nullable String> changes) {
         for (Map.Entry<String, @Nullable String> change : changes.entrySet()) {
             GroupSetting setting = of(change.getKey());
             String value = change.getValue();
-            String wrong =
+            String error =
                     setting == null
                             ? "a group has no setting '%s' here".formatted(change.getKey())
-                            : value == null ? null : setting.wrong(value);
-            if (wrong != null) {
-                return wrong;
+                            : value == null ? null : setting.validate(value);
+            if (error != null) {
+                return error;
             }
         }
         return null;
     }
 
-    private @Nullable String wrong(String value) {
+    private @Nullable String validate(String value) {
         if (!isNumber() && choices.isEmpty()) {
-            return NAME.matcher(value).matches()
+            return TOPIC_NAME.matcher(value).matches()
                     ? null
                     : "%s is '%s', allowed: the name of a topic that does not begin with '__'"
                             .formatted(key, value);
@@ -147,10 +147,10 @@ public enum GroupSetting {
                     ? null
                     : "%s is '%s', allowed: %s".formatted(key, value, String.join(", ", choices));
         }
-        boolean fits = value.matches("\\d{1,9}");
-        int number = fits ? Integer.parseInt(value) : 0;
-        return fits && number >= least && number <= most
+        boolean isInteger = value.matches("\\d{1,9}");
+        int number = isInteger ? Integer.parseInt(value) : 0;
+        return isInteger && number >= min && number <= max
                 ? null
-                : "%s is '%s', allowed: %d to %d".formatted(key, value, least, most);
+                : "%s is '%s', allowed: %d to %d".formatted(key, value, min, max);
     }
 }

@@ -14,26 +14,26 @@ public interface PartitionProducers {
     /// Finds the producers that number their records and wrote to a partition within a day.
     ///
     /// @param done called once, on any thread; `null`: this node does not lead the partition, or it is not there
-    void list(TopicView topic, int partition, Consumer<@Nullable List<Known>> done);
+    void list(TopicView topic, int partition, Consumer<@Nullable List<ActiveProducer>> done);
 
     /// Gives up what a producer left open in one partition after its transaction had ended, as a record does that comes late. Readers of committed records go on
     /// then.
-    CompletableFuture<GivenUp> giveUp(TopicView topic, int partition, Producer producer);
+    CompletableFuture<AbortResult> abortHanging(TopicView topic, int partition, Producer producer);
 
     /// A producer, as a partition knows it.
     ///
     /// @param lastSequence number of its last record; -1: it has written none in this epoch
     /// @param lastMs Unix time of its last batch
     /// @param openedAt offset of the first record of its open transaction; -1: none is open
-    record Known(Producer producer, int lastSequence, long lastMs, long openedAt) {}
+    record ActiveProducer(Producer producer, int lastSequence, long lastWriteMs, long transactionStartOffset) {}
 
-    enum GivenUp {
+    enum AbortResult {
         DONE,
 
         /// Its transaction is open or being ended, in all its partitions together: this one is not taken out.
         STILL_OPEN,
 
         /// This node does not lead the partition, or cannot write now.
-        NOT_LED
+        NOT_LEADER
     }
 }

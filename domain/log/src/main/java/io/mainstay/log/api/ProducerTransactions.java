@@ -17,42 +17,42 @@ public interface ProducerTransactions {
     /// Makes the place where transactions are remembered, if there is none yet.
     ///
     /// @return whether there is one now
-    CompletableFuture<Boolean> ready();
+    CompletableFuture<Boolean> ensureTopic();
 
     /// The node that answers for that name; -1: nobody does at the moment.
-    int coordinator(String name);
+    int coordinator(String transactionalId);
 
     /// A producer begins under a name. What its predecessor left open is given up first: until then [Reason#BUSY].
     ///
     /// @param timeoutMs a transaction that is open for longer is given up
     /// @param known who the producer is, if it goes on after an error; [Producer#NONE]: it is new
-    CompletableFuture<Outcome> begin(String name, int timeoutMs, Producer known);
+    CompletableFuture<Outcome> initProducer(String transactionalId, int timeoutMs, Producer expected);
 
     /// Takes partitions into the producer's transaction, which is open then. Records can be written to them from now on.
     ///
     /// @param partitions ids of partitions of topics
     /// @param groups consumer groups whose offsets it will commit
-    CompletableFuture<Outcome> add(
-            String name, Producer producer, Collection<Long> partitions, Collection<String> groups);
+    CompletableFuture<Outcome> addPartitions(
+            String transactionalId, Producer producer, Collection<Long> partitions, Collection<String> groups);
 
     /// Ends the transaction. Readers see it when this completes.
     ///
     /// @param bumpsEpoch whether the producer uses version 2 of the transaction protocol; [Done] then
     ///     has the id and epoch for its next transaction
-    CompletableFuture<Outcome> end(
-            String name, Producer producer, boolean commit, boolean bumpsEpoch);
+    CompletableFuture<Outcome> endTransaction(
+            String transactionalId, Producer producer, boolean commit, boolean bumpsEpoch);
 
     /// Whether version 2 of the transaction protocol is served: not before an upgrade is finalized.
     boolean supportsEpochBump();
 
     /// Whether this node is the coordinator of a transactional id.
-    boolean isCoordinator(String name);
+    boolean isCoordinator(String transactionalId);
 
     /// The state of a transactional id on this node; `null` if it is unknown.
-    @Nullable Named find(String name);
+    @Nullable TransactionDescription find(String transactionalId);
 
     /// All transactional ids that this node coordinates, in no order.
-    List<Named> all();
+    List<TransactionDescription> list();
 
     /// A producer with a name, and where its transaction stands.
     ///
@@ -61,7 +61,7 @@ public interface ProducerTransactions {
     /// @param partitions ids of the partitions that it may write to
     /// @param groups partitions of `__consumer_offsets` that it may commit offsets to
     /// @param commit whether the latest transaction is committed or is being committed
-    record Named(
+    record TransactionDescription(
             String name,
             Producer producer,
             int timeoutMs,
@@ -69,11 +69,11 @@ public interface ProducerTransactions {
             long sinceMs,
             Set<Long> partitions,
             Set<Integer> groups,
-            Ending ending,
+            EndReason endReason,
             boolean commit) {}
 
     /// Why the latest transaction of a producer ended.
-    enum Ending implements NumberedEnum {
+    enum EndReason implements NumberedEnum {
         /// Not recorded below format level 5.
         UNKNOWN(0),
         /// It is open, or the producer has had none.
@@ -86,7 +86,7 @@ public interface ProducerTransactions {
 
         private final int number;
 
-        Ending(int number) {
+        EndReason(int number) {
             this.number = number;
         }
 
@@ -136,7 +136,7 @@ public interface ProducerTransactions {
     /// @param producer who goes on
     record Done(Producer producer) implements Outcome {}
 
-    record Refused(Reason reason) implements Outcome {}
+    record Rejected(Reason reason) implements Outcome {}
 
     enum Reason {
         /// A newer instance has the name, or the transaction timed out.

@@ -9,15 +9,15 @@ import java.util.concurrent.CompletableFuture;
 public interface QuotaStore {
 
     /// How many users, client ids and pairs of them may have quotas.
-    int MOST = 10_000;
+    int MAX_ENTITIES = 10_000;
 
-    Quotas present();
+    QuotaSet current();
 
     /// Changes some, all in one step.
     ///
     /// @return empty when this node goes by it, otherwise why nothing happened
-    CompletableFuture<String> change(List<Change> wishes);
+    CompletableFuture<String> change(List<Change> changes);
 
     /// @param value above 0; `null`: there is none any more
-    record Change(QuotaOwner owner, QuotaKind kind, @Nullable Double value) {}
+    record Change(QuotaEntity entity, QuotaKind kind, @Nullable Double value) {}
 }

@@ -17,17 +17,17 @@ public record RecordSearch(
         long offset,
         long sinceMs,
         byte @Nullable [] key,
-        int most,
-        int mostBytes) {
+        int maxRecords,
+        int maxFieldBytes) {
 
     /// @param next from where on nobody looked: records may follow there
     /// @param problem why there is nothing, a sentence; empty if all went well
-    public record Result(List<Seen> records, long next, String problem) {}
+    public record Result(List<RecordPreview> records, long next, String error) {}
 
     /// @param timeMs its Unix time
     /// @param key the first bytes of it; `null`: it has none. `value` likewise, which then deletes the key
     /// @param bytes of the whole value
-    public record Seen(
+    public record RecordPreview(
             long offset,
             long timeMs,
             byte @Nullable [] key,

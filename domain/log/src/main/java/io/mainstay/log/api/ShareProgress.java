@@ -9,28 +9,28 @@ import java.util.List;
 /// @param epoch of this state: rises when a tool puts the group elsewhere
 /// @param start the first offset that is not settled; [#UNKNOWN]: nobody has read yet
 /// @param later what is known of offsets from there on, in their order; what is missing was never given to anybody
-public record ShareProgress(int epoch, long start, List<Range> later) {
+public record ShareProgress(int epoch, long start, List<Range> ranges) {
 
     public static final long UNKNOWN = -1;
 
     /// @param last of the range, which belongs to it
     /// @param deliveries how often they were given
-    public record Range(long first, long last, Fate fate, int deliveries) {}
+    public record Range(long first, long last, DeliveryState state, int deliveryCount) {}
 
     /// What becomes of records that were given.
-    public enum Fate implements NumberedEnum {
+    public enum DeliveryState implements NumberedEnum {
         /// Somebody gets them again.
-        OPEN(0),
+        AVAILABLE(0),
         /// They are done with.
         SETTLED(1),
         /// A member rejected them: they are on their way to the group's dead letters.
         REJECTED(2),
         /// They were given as often as the group allows: likewise.
-        SPENT(3);
+        EXHAUSTED(3);
 
         private final int number;
 
-        Fate(int number) {
+        DeliveryState(int number) {
             this.number = number;
         }
 
@@ -41,9 +41,9 @@ public record ShareProgress(int epoch, long start, List<Range> later) {
     }
 
     /// Records behind the start that are done with.
-    public long settledLater() {
-        return later.stream()
-                .filter(range -> range.fate() == Fate.SETTLED)
+    public long settledAfterStart() {
+        return ranges.stream()
+                .filter(range -> range.state() == DeliveryState.SETTLED)
                 .mapToLong(range -> range.last() - range.first() + 1)
                 .sum();
     }

@@ -22,7 +22,7 @@ public interface StoredRecords {
     int bytes();
 
     /// The offset behind the last record; 0 if there are none.
-    default long next() {
+    default long nextOffset() {
         return 0;
     }
 

@@ -13,129 +13,129 @@ import java.util.List;
 public enum TopicSetting {
     CLEANUP_POLICY(
             "cleanup.policy",
-            Values.words(Kind.LIST, "delete", "compact"),
+            AllowedValues.words(Kind.LIST, "delete", "compact"),
             "delete",
             "Whether old records are removed by age and size (delete), when a newer one has the same key (compact), both, or never (empty)."),
     RETENTION_MS(
             "retention.ms",
-            Values.longs(-1),
+            AllowedValues.longs(-1),
             "604800000",
             "Age in milliseconds at which records are removed; -1: no limit."),
     RETENTION_BYTES(
             "retention.bytes",
-            Values.longs(Long.MIN_VALUE),
+            AllowedValues.longs(Long.MIN_VALUE),
             "-1",
             "Bytes that a partition keeps before its oldest records are removed; -1: no limit."),
     MAX_MESSAGE_BYTES(
             "max.message.bytes",
-            Values.ints(0, Long.MAX_VALUE),
+            AllowedValues.ints(0, Long.MAX_VALUE),
             "1048588",
             "Largest batch of records, as it is sent; at most 34603008 (33 MiB) takes effect."),
     MAX_DECOMPRESSED_MESSAGE_BYTES(
             "max.decompressed.message.bytes",
-            Values.ints(1, Integer.MAX_VALUE - 8),
+            AllowedValues.ints(1, Integer.MAX_VALUE - 8),
             "2147483639",
             "Largest record of a compressed batch after decompression; the default stands for the node's limit of 64 MiB."),
     MESSAGE_TIMESTAMP_TYPE(
             "message.timestamp.type",
-            Values.words(Kind.CHOICE, "CreateTime", "LogAppendTime"),
+            AllowedValues.words(Kind.CHOICE, "CreateTime", "LogAppendTime"),
             "CreateTime",
             "Whether a record has its producer's timestamp or the time of its arrival."),
     MESSAGE_TIMESTAMP_AFTER_MAX_MS(
             "message.timestamp.after.max.ms",
-            Values.longs(-1),
+            AllowedValues.longs(-1),
             "3600000",
             "How far a producer's timestamp may be in the future; -1: no limit."),
     MESSAGE_TIMESTAMP_BEFORE_MAX_MS(
             "message.timestamp.before.max.ms",
-            Values.longs(-1),
+            AllowedValues.longs(-1),
             "9223372036854775807",
             "How far a producer's timestamp may be in the past; -1: no limit."),
     COMPRESSION_TYPE(
             "compression.type",
-            Values.words(Kind.CHOICE, "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
+            AllowedValues.words(Kind.CHOICE, "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
             "producer",
             "Codec of stored batches; batches that arrive in another one are recompressed."),
     GZIP_LEVEL(
             "compression.gzip.level",
-            Values.ints(-1, 9),
+            AllowedValues.ints(-1, 9),
             "-1",
             "Level for batches that are recompressed with gzip: 1 to 9, or -1 for its default."),
     LZ4_LEVEL(
             "compression.lz4.level",
-            Values.ints(1, 17),
+            AllowedValues.ints(1, 17),
             "9",
             "Level for batches that are recompressed with lz4."),
     ZSTD_LEVEL(
             "compression.zstd.level",
-            Values.ints(-131072, 22),
+            AllowedValues.ints(-131072, 22),
             "3",
             "Level for batches that are recompressed with zstd."),
     MIN_INSYNC_REPLICAS(
             "min.insync.replicas",
-            Values.ints(1, Integer.MAX_VALUE),
+            AllowedValues.ints(1, Integer.MAX_VALUE),
             "1",
             "Replicas that must have a write with acks=all; capped at the replica count. A majority is always required."),
     DELETE_RETENTION_MS(
             "delete.retention.ms",
-            Values.longs(-1),
+            AllowedValues.longs(-1),
             "86400000",
             "How long a tombstone stays after compaction first saw it."),
-    DEAD_LETTERS(
+    DEAD_LETTER_ENABLE(
             "errors.deadletterqueue.group.enable",
-            Values.SWITCH,
+            AllowedValues.SWITCH,
             "false",
             "Whether share groups may write their dead letters to this topic."),
     MAX_COMPACTION_LAG_MS(
             "max.compaction.lag.ms",
-            Values.longs(-1),
+            AllowedValues.longs(-1),
             "9223372036854775807",
             "Records that are older are compacted however little that frees."),
     MIN_CLEANABLE_DIRTY_RATIO(
             "min.cleanable.dirty.ratio",
-            new Values(Kind.FRACTION, 0, 1, List.of()),
+            new AllowedValues(Kind.FRACTION, 0, 1, List.of()),
             "0.5",
             "A partition is compacted when this share of its bytes arrived since the last pass."),
     MIN_COMPACTION_LAG_MS(
             "min.compaction.lag.ms",
-            Values.longs(-1),
+            AllowedValues.longs(-1),
             "0",
             "Records that are younger are not compacted."),
     SEGMENT_BYTES(
             "segment.bytes",
-            Values.ints(-1, Long.MAX_VALUE),
+            AllowedValues.ints(-1, Long.MAX_VALUE),
             "1073741824",
             "New bytes from which a partition is considered for compaction; 16 MiB if that is less."),
     SEGMENT_MS(
             "segment.ms",
-            Values.longs(-1),
+            AllowedValues.longs(-1),
             "604800000",
             "Age of the oldest uncompacted record from which a partition is considered for compaction."),
     UNCLEAN_LEADER_ELECTION_ENABLE(
             "unclean.leader.election.enable",
-            Values.SWITCH,
+            AllowedValues.SWITCH,
             "false",
             "No effect: only a replica with all acknowledged records can be elected."),
     REMOTE_STORAGE_ENABLE(
             "remote.storage.enable",
-            Values.SWITCH,
+            AllowedValues.SWITCH,
             "false",
             "Must be false: there is no tiered storage."),
-    FILE_DELETE_DELAY_MS("file.delete.delay.ms", Values.longs(0), "60000"),
-    FLUSH_MESSAGES("flush.messages", Values.longs(1), "9223372036854775807"),
-    FLUSH_MS("flush.ms", Values.longs(0), "9223372036854775807"),
-    INDEX_INTERVAL_BYTES("index.interval.bytes", Values.ints(0, Integer.MAX_VALUE), "4096"),
-    PREALLOCATE("preallocate", Values.SWITCH, "false"),
-    SEGMENT_INDEX_BYTES("segment.index.bytes", Values.ints(4, Integer.MAX_VALUE), "10485760"),
-    SEGMENT_JITTER_MS("segment.jitter.ms", Values.longs(0), "0"),
-    LEADER_THROTTLED_REPLICAS("leader.replication.throttled.replicas", Values.REPLICAS, ""),
-    FOLLOWER_THROTTLED_REPLICAS("follower.replication.throttled.replicas", Values.REPLICAS, ""),
-    LOCAL_RETENTION_BYTES("local.retention.bytes", Values.longs(-2), "-2"),
-    LOCAL_RETENTION_MS("local.retention.ms", Values.longs(-2), "-2"),
-    REMOTE_COPY_LAG_BYTES("remote.copy.lag.bytes", Values.longs(-1), "-1"),
-    REMOTE_COPY_LAG_MS("remote.copy.lag.ms", Values.longs(-1), "0"),
-    REMOTE_LOG_COPY_DISABLE("remote.log.copy.disable", Values.SWITCH, "false"),
-    REMOTE_LOG_DELETE_ON_DISABLE("remote.log.delete.on.disable", Values.SWITCH, "false");
+    FILE_DELETE_DELAY_MS("file.delete.delay.ms", AllowedValues.longs(0), "60000"),
+    FLUSH_MESSAGES("flush.messages", AllowedValues.longs(1), "9223372036854775807"),
+    FLUSH_MS("flush.ms", AllowedValues.longs(0), "9223372036854775807"),
+    INDEX_INTERVAL_BYTES("index.interval.bytes", AllowedValues.ints(0, Integer.MAX_VALUE), "4096"),
+    PREALLOCATE("preallocate", AllowedValues.SWITCH, "false"),
+    SEGMENT_INDEX_BYTES("segment.index.bytes", AllowedValues.ints(4, Integer.MAX_VALUE), "10485760"),
+    SEGMENT_JITTER_MS("segment.jitter.ms", AllowedValues.longs(0), "0"),
+    LEADER_THROTTLED_REPLICAS("leader.replication.throttled.replicas", AllowedValues.REPLICAS, ""),
+    FOLLOWER_THROTTLED_REPLICAS("follower.replication.throttled.replicas", AllowedValues.REPLICAS, ""),
+    LOCAL_RETENTION_BYTES("local.retention.bytes", AllowedValues.longs(-2), "-2"),
+    LOCAL_RETENTION_MS("local.retention.ms", AllowedValues.longs(-2), "-2"),
+    REMOTE_COPY_LAG_BYTES("remote.copy.lag.bytes", AllowedValues.longs(-1), "-1"),
+    REMOTE_COPY_LAG_MS("remote.copy.lag.ms", AllowedValues.longs(-1), "0"),
+    REMOTE_LOG_COPY_DISABLE("remote.log.copy.disable", AllowedValues.SWITCH, "false"),
+    REMOTE_LOG_DELETE_ON_DISABLE("remote.log.delete.on.disable", AllowedValues.SWITCH, "false");
 
     /// The type of a value.
     public enum Kind {
@@ -154,41 +154,41 @@ public enum TopicSetting {
     ///
     /// @param min of a number, inclusive as is `max`
     /// @param words of a choice or a list
-    public record Values(Kind kind, long min, long max, List<String> words) {
+    public record AllowedValues(Kind kind, long min, long max, List<String> words) {
 
-        static final Values SWITCH = words(Kind.SWITCH, "true", "false");
-        static final Values REPLICAS = words(Kind.REPLICAS);
+        static final AllowedValues SWITCH = words(Kind.SWITCH, "true", "false");
+        static final AllowedValues REPLICAS = words(Kind.REPLICAS);
 
-        static Values ints(long min, long max) {
-            return new Values(Kind.INT, min, max, List.of());
+        static AllowedValues ints(long min, long max) {
+            return new AllowedValues(Kind.INT, min, max, List.of());
         }
 
-        static Values longs(long min) {
-            return new Values(Kind.LONG, min, Long.MAX_VALUE, List.of());
+        static AllowedValues longs(long min) {
+            return new AllowedValues(Kind.LONG, min, Long.MAX_VALUE, List.of());
         }
 
-        static Values words(Kind kind, String... words) {
-            return new Values(kind, 0, 0, List.of(words));
+        static AllowedValues words(Kind kind, String... words) {
+            return new AllowedValues(kind, 0, 0, List.of(words));
         }
     }
 
     private final String key;
 
     @SuppressWarnings("ImmutableEnumChecker") // Its list is unmodifiable.
-    private final Values allowed;
+    private final AllowedValues allowed;
 
-    private final String usual;
-    private final String meaning;
+    private final String defaultValue;
+    private final String description;
 
-    TopicSetting(String key, Values allowed, String usual, String meaning) {
+    TopicSetting(String key, AllowedValues allowed, String defaultValue, String description) {
         this.key = key;
         this.allowed = allowed;
-        this.usual = usual;
-        this.meaning = meaning;
+        this.defaultValue = defaultValue;
+        this.description = description;
     }
 
-    TopicSetting(String key, Values allowed, String usual) {
-        this(key, allowed, usual, "Stored and shown; no effect that a client can see.");
+    TopicSetting(String key, AllowedValues allowed, String defaultValue) {
+        this(key, allowed, defaultValue, "Stored and shown; no effect that a client can see.");
     }
 
     public String key() {
@@ -199,22 +199,22 @@ public enum TopicSetting {
         return allowed.kind();
     }
 
-    public Values allowed() {
+    public AllowedValues allowed() {
         return allowed;
     }
 
     /// The default value.
-    public String usual() {
-        return usual;
+    public String defaultValue() {
+        return defaultValue;
     }
 
     /// The description that tools show.
-    public String meaning() {
-        return meaning;
+    public String description() {
+        return description;
     }
 
     /// Splits the value of a list at its commas.
-    public static List<String> items(String value) {
+    public static List<String> splitList(String value) {
         return value.trim().isEmpty()
                 ? List.of()
                 : Arrays.stream(value.split(",", -1)).map(String::trim).toList();

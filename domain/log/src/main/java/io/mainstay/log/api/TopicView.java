@@ -17,10 +17,10 @@ public record TopicView(
         String name,
         UUID id,
         int number,
-        List<Integer> groups,
+        List<Integer> raftGroups,
         Map<String, String> settings,
         boolean legacy,
-        Map<Integer, ArrivalMark> arrivals) {
+        Map<Integer, ArrivalMark> arrivalMarks) {
 
     public TopicView(
             String name, UUID id, int number, List<Integer> groups, Map<String, String> settings) {
@@ -28,13 +28,13 @@ public record TopicView(
     }
 
     public int partitions() {
-        return groups.size();
+        return raftGroups.size();
     }
 
     /// The id of a partition, by which everybody but clients knows it.
     ///
     /// @param index from 0 on
-    public long partition(int index) {
+    public long partitionId(int index) {
         return (long) number << 32 | index;
     }
 
@@ -50,13 +50,13 @@ public record TopicView(
         return (int) partition;
     }
 
-    public boolean has(int index) {
-        return index >= 0 && index < groups.size();
+    public boolean hasPartition(int index) {
+        return index >= 0 && index < raftGroups.size();
     }
 
     /// The value that holds: its own, or the usual one.
     public String setting(TopicSetting setting) {
-        return settings.getOrDefault(setting.key(), setting.usual());
+        return settings.getOrDefault(setting.key(), setting.defaultValue());
     }
 
     /// Whether records go that newer ones with the same key replaced.

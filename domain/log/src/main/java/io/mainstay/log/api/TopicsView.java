@@ -37,7 +37,7 @@ public final class TopicsView {
     }
 
     /// Whether this moment is behind the birth of the topic with that number. If so and it is not here, it is gone for ever.
-    public boolean hasSeen(int number) {
+    public boolean wasCreated(int number) {
         return number <= created;
     }
 

@@ -1,6 +1,6 @@
 package io.mainstay.log.batch;
 
-import io.mainstay.log.api.AppendOutcome.Refused;
+import io.mainstay.log.api.AppendOutcome.Rejected;
 import io.mainstay.log.command.BatchHeader;
 import io.mainstay.log.rules.BatchRules;
 
@@ -11,11 +11,11 @@ import java.nio.ByteBuffer;
 /// The facts about a producer's batch that a protocol checks against its request.
 ///
 /// @param malformed why the bytes are not exactly one batch; the other fields are then false
-public record BatchEnvelope(@Nullable Refused malformed, boolean transactional, boolean zstd) {
+public record BatchEnvelope(@Nullable Rejected malformed, boolean transactional, boolean zstd) {
 
     /// @param batch from its position to its limit; any bytes
     public static BatchEnvelope of(ByteBuffer batch) {
-        Refused malformed = BatchRules.framingRefusal(batch);
+        Rejected malformed = BatchRules.validateFraming(batch);
         return new BatchEnvelope(
                 malformed,
                 malformed == null && BatchHeader.read(batch).isTransactional(),

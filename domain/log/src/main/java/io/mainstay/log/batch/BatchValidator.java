@@ -2,7 +2,7 @@ package io.mainstay.log.batch;
 
 import io.mainstay.log.api.AppendOutcome.Reason;
 import io.mainstay.log.api.AppendOutcome.RecordError;
-import io.mainstay.log.api.AppendOutcome.Refused;
+import io.mainstay.log.api.AppendOutcome.Rejected;
 import io.mainstay.log.command.BatchHeader;
 import io.mainstay.log.rules.BatchRules;
 
@@ -44,7 +44,7 @@ public final class BatchValidator {
     /// @param batch the one that was validated, or a corrected copy
     public record Valid(ByteBuffer batch) implements Result {}
 
-    public record Invalid(Refused refusal) implements Result {}
+    public record Invalid(Rejected rejection) implements Result {}
 
     private BatchValidator(BatchPolicy policy, long nowMs) {
         this.policy = policy;
@@ -71,12 +71,12 @@ public final class BatchValidator {
     }
 
     private static Invalid invalid(Reason reason, String message) {
-        return new Invalid(new Refused(reason, message));
+        return new Invalid(new Rejected(reason, message));
     }
 
     private Result validate(ByteBuffer batch) throws IOException {
         BatchHeader header = BatchHeader.read(batch);
-        boolean claimsAppendTime = (header.attributes() & BatchHeader.TIME_OF_APPEND) != 0;
+        boolean claimsAppendTime = (header.attributes() & BatchHeader.LOG_APPEND_TIME) != 0;
         try (RecordCursor cursor = new RecordCursor(batch, policy.maxRecordBytes())) {
             for (int index = 0; index <= header.lastOffsetDelta(); index++) {
                 cursor.readHead();
@@ -86,7 +86,7 @@ public final class BatchValidator {
                 if (!hasKey && policy.requiresKeys()) {
                     reject(index, "Compacted topic cannot accept message without key");
                 } else if (claimsAppendTime
-                        && (policy.logAppendTime() || header.newestMs() == NO_TIMESTAMP)) {
+                        && (policy.logAppendTime() || header.maxTimestampMs() == NO_TIMESTAMP)) {
                     hasInvalidTimestamp = true;
                     reject(index, "Producer should not set timestamp type to LogAppendTime");
                 } else if (!policy.logAppendTime()) {
@@ -99,14 +99,14 @@ public final class BatchValidator {
         }
         if (invalidRecords > 0) {
             return new Invalid(
-                    new Refused(
+                    new Rejected(
                             hasInvalidTimestamp ? Reason.INVALID_TIMESTAMP : Reason.INVALID,
                             "Batch rejected for %d invalid records, the first one: %s"
                                     .formatted(invalidRecords, errors.getFirst().message()),
                             errors));
         }
         boolean wrongHeader =
-                !policy.logAppendTime() && (claimsAppendTime || header.newestMs() != maxTimestamp);
+                !policy.logAppendTime() && (claimsAppendTime || header.maxTimestampMs() != maxTimestamp);
         return corrected(batch, wrongHeader);
     }
 
@@ -159,8 +159,8 @@ public final class BatchValidator {
         }
         copy.putShort(
                 BatchHeader.ATTRIBUTES_AT,
-                (short) (copy.getShort(BatchHeader.ATTRIBUTES_AT) & ~BatchHeader.TIME_OF_APPEND));
-        copy.putLong(BatchHeader.NEWEST_MS_AT, maxTimestamp);
+                (short) (copy.getShort(BatchHeader.ATTRIBUTES_AT) & ~BatchHeader.LOG_APPEND_TIME));
+        copy.putLong(BatchHeader.MAX_TIMESTAMP_AT, maxTimestamp);
         return new Valid(copy.putInt(BatchHeader.CRC_AT, BatchRules.crc(copy)));
     }
 }

@@ -48,7 +48,7 @@ public final class RecordCursor implements Closeable {
     private int limit;
 
     /// Bytes of earlier windows.
-    private long passed;
+    private long windowStart;
 
     private long recordEnd;
     private byte attributes;
@@ -58,7 +58,7 @@ public final class RecordCursor implements Closeable {
     /// @param batch from its position to its limit; not modified
     /// @param maxRecordBytes of one record of a compressed batch
     public RecordCursor(ByteBuffer batch, int maxRecordBytes) {
-        baseTimestamp = batch.getLong(batch.position() + BatchHeader.FIRST_MS_AT);
+        baseTimestamp = batch.getLong(batch.position() + BatchHeader.BASE_TIMESTAMP_AT);
         int codec = BatchHeader.codec(batch);
         records =
                 batch.slice(
@@ -74,7 +74,7 @@ public final class RecordCursor implements Closeable {
     private static InputStream decompress(ByteBuffer records, int codec) {
         CompressionType type = CompressionType.forId(codec);
         if (type == CompressionType.SNAPPY) {
-            SnappyBlocks.check(records);
+            SnappyLengthValidator.check(records);
         }
         return Compression.of(type)
                 .build()
@@ -88,7 +88,7 @@ public final class RecordCursor implements Closeable {
             throw new InvalidRecordException(
                     "a record has %d bytes (allowed: 0 to %d)".formatted(length, maxRecordBytes));
         }
-        recordEnd = passed + at + length;
+        recordEnd = windowStart + at + length;
         attributes = readByte();
         timestampDelta = readVarlong();
         offsetDelta = readVarint();
@@ -113,7 +113,7 @@ public final class RecordCursor implements Closeable {
 
     /// Bytes of the record that are not read yet.
     long remaining() {
-        return recordEnd - (passed + at);
+        return recordEnd - (windowStart + at);
     }
 
     /// Skips the rest of the record, and checks that its fields fill it exactly.
@@ -215,7 +215,7 @@ public final class RecordCursor implements Closeable {
 
     /// Replaces the window's content, whether it was read or not.
     private boolean tryRefill() throws IOException {
-        passed += limit;
+        windowStart += limit;
         at = 0;
         if (decompressed == null) {
             limit = Math.min(WINDOW_BYTES, records.remaining());
@@ -223,7 +223,7 @@ public final class RecordCursor implements Closeable {
             return limit > 0;
         }
         limit = decompressed.readNBytes(window, 0, WINDOW_BYTES);
-        if (passed + limit > BatchRules.MAX_DECOMPRESSED_BATCH_BYTES) {
+        if (windowStart + limit > BatchRules.MAX_DECOMPRESSED_BATCH_BYTES) {
             throw new InvalidRecordException(
                     "the batch decompresses to more than %d bytes"
                             .formatted(BatchRules.MAX_DECOMPRESSED_BATCH_BYTES));

@@ -3,7 +3,7 @@ package io.mainstay.log.command;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.log.api.Acl;
+import io.mainstay.log.api.KafkaAcl;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import java.util.Collection;
 import java.util.List;
 
 /// Changes ACLs: removes some, then adds others. In bytes two lists, each with its length in front.
-public record AclCommand(List<Acl> added, List<Acl> removed) {
+public record AclCommand(List<KafkaAcl> added, List<KafkaAcl> removed) {
 
     /// Since which it is read.
     public static final int LEVEL = FormatLevel.CLUSTERS;
@@ -32,20 +32,20 @@ public record AclCommand(List<Acl> added, List<Acl> removed) {
     }
 
     /// Also for snapshots.
-    public static void write(Collection<Acl> acls, FieldWriter out) {
+    public static void write(Collection<KafkaAcl> acls, FieldWriter out) {
         out.number(acls.size());
-        for (Acl acl : acls) {
+        for (KafkaAcl acl : acls) {
             out.number(acl.resource()).number(acl.pattern()).text(acl.name());
             out.text(acl.principal()).text(acl.host());
             out.number(acl.operation()).number(acl.permission());
         }
     }
 
-    public static List<Acl> read(FieldReader in) {
-        List<Acl> acls = new ArrayList<>();
+    public static List<KafkaAcl> read(FieldReader in) {
+        List<KafkaAcl> acls = new ArrayList<>();
         for (int left = in.count(FIELDS); left > 0; left--) {
             acls.add(
-                    new Acl(
+                    new KafkaAcl(
                             (byte) in.number(),
                             (byte) in.number(),
                             in.text(),

@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
 public record BatchHeader(
         short attributes,
         int lastOffsetDelta,
-        long newestMs,
+        long maxTimestampMs,
         long producerId,
         short producerEpoch,
         int sequence) {
@@ -45,8 +45,8 @@ public record BatchHeader(
     public static final int BEFORE_LENGTH_BYTES = 12;
 
     private static final int LAST_OFFSET_DELTA_AT = 23;
-    public static final int FIRST_MS_AT = 27;
-    public static final int NEWEST_MS_AT = 35;
+    public static final int BASE_TIMESTAMP_AT = 27;
+    public static final int MAX_TIMESTAMP_AT = 35;
     private static final int PRODUCER_ID_AT = 43;
     private static final int PRODUCER_EPOCH_AT = 51;
     private static final int SEQUENCE_AT = 53;
@@ -58,7 +58,7 @@ public record BatchHeader(
     public static final int ZSTD = 4;
 
     /// Attribute: all records have the highest time of the batch.
-    public static final int TIME_OF_APPEND = 0x08;
+    public static final int LOG_APPEND_TIME = 0x08;
 
     private static final int TRANSACTIONAL = 0x10;
     private static final int CONTROL = 0x20;
@@ -69,7 +69,7 @@ public record BatchHeader(
         return new BatchHeader(
                 batch.getShort(at + ATTRIBUTES_AT),
                 batch.getInt(at + LAST_OFFSET_DELTA_AT),
-                batch.getLong(at + NEWEST_MS_AT),
+                batch.getLong(at + MAX_TIMESTAMP_AT),
                 batch.getLong(at + PRODUCER_ID_AT),
                 batch.getShort(at + PRODUCER_EPOCH_AT),
                 batch.getInt(at + SEQUENCE_AT));

@@ -26,7 +26,7 @@ public record GroupSettingCommand(String group, Map<String, @Nullable String> ch
     /// Also for snapshots.
     public void write(FieldWriter out) {
         out.text(group);
-        TopicCommandCodec.write(changes, out);
+        TopicMetadataCommandCodec.write(changes, out);
     }
 
     public static GroupSettingCommand decode(int version, ByteBuffer bytes) {
@@ -35,6 +35,6 @@ public record GroupSettingCommand(String group, Map<String, @Nullable String> ch
     }
 
     public static GroupSettingCommand read(FieldReader in) {
-        return new GroupSettingCommand(in.text(), TopicCommandCodec.read(in));
+        return new GroupSettingCommand(in.text(), TopicMetadataCommandCodec.read(in));
     }
 }

@@ -5,7 +5,7 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.log.api.QuotaKind;
-import io.mainstay.log.api.QuotaOwner;
+import io.mainstay.log.api.QuotaEntity;
 import io.mainstay.log.api.QuotaStore.Change;
 
 import org.jspecify.annotations.Nullable;
@@ -38,8 +38,8 @@ public record QuotaCommand(List<Change> changes) {
     public static void write(List<Change> changes, FieldWriter out) {
         out.number(changes.size());
         for (Change change : changes) {
-            out.bytesOrNull(bytes(change.owner().user()));
-            out.bytesOrNull(bytes(change.owner().client()));
+            out.bytesOrNull(bytes(change.entity().user()));
+            out.bytesOrNull(bytes(change.entity().client()));
             Double value = change.value();
             out.number(change.kind().number())
                     .number(value == null ? 0 : Double.doubleToLongBits(value));
@@ -57,10 +57,10 @@ public record QuotaCommand(List<Change> changes) {
     public static List<Change> read(FieldReader in) {
         List<Change> changes = new ArrayList<>();
         for (int left = in.count(FIELDS); left > 0; left--) {
-            QuotaOwner owner = new QuotaOwner(text(in.bytesOrNull()), text(in.bytesOrNull()));
+            QuotaEntity entity = new QuotaEntity(text(in.bytesOrNull()), text(in.bytesOrNull()));
             QuotaKind kind = kind((int) in.number());
             long bits = in.number();
-            changes.add(new Change(owner, kind, bits == 0 ? null : Double.longBitsToDouble(bits)));
+            changes.add(new Change(entity, kind, bits == 0 ? null : Double.longBitsToDouble(bits)));
         }
         return changes;
     }

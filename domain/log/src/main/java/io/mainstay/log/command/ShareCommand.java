@@ -4,9 +4,9 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.NumberedEnum;
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.log.api.ShareKey;
+import io.mainstay.log.api.ShareGroupPartition;
 import io.mainstay.log.api.ShareProgress;
-import io.mainstay.log.api.ShareProgress.Fate;
+import io.mainstay.log.api.ShareProgress.DeliveryState;
 import io.mainstay.log.api.ShareProgress.Range;
 
 import java.nio.ByteBuffer;
@@ -18,7 +18,7 @@ import java.util.List;
 ///
 /// @param leaderEpoch term of the leader that writes; a lower one than the last is refused
 /// @param progress of a [Kind#DELETE] of no meaning
-public record ShareCommand(Kind kind, ShareKey key, int leaderEpoch, ShareProgress progress) {
+public record ShareCommand(Kind kind, ShareGroupPartition key, int leaderEpoch, ShareProgress progress) {
 
     /// Since which it is read.
     public static final int LEVEL = FormatLevel.CLUSTERS;
@@ -27,9 +27,9 @@ public record ShareCommand(Kind kind, ShareKey key, int leaderEpoch, ShareProgre
 
     public enum Kind implements NumberedEnum {
         /// The group reads the partition from now on, or reads it elsewhere, if the epoch is new.
-        BEGIN(0),
+        INITIALIZE(0),
         /// What its members have done, if the epoch is still the same.
-        GO_ON(1),
+        UPDATE(1),
         DELETE(2);
 
         private final int number;
@@ -53,12 +53,12 @@ public record ShareCommand(Kind kind, ShareKey key, int leaderEpoch, ShareProgre
 
     /// Also for snapshots.
     public static void write(
-            ShareKey key, int leaderEpoch, ShareProgress progress, FieldWriter out) {
+            ShareGroupPartition key, int leaderEpoch, ShareProgress progress, FieldWriter out) {
         out.text(key.group()).number(key.partition()).number(leaderEpoch);
-        out.number(progress.epoch()).number(progress.start()).number(progress.later().size());
-        for (Range range : progress.later()) {
+        out.number(progress.epoch()).number(progress.start()).number(progress.ranges().size());
+        for (Range range : progress.ranges()) {
             out.number(range.first()).number(range.last());
-            out.number(range.fate().number()).number(range.deliveries());
+            out.number(range.state().number()).number(range.deliveryCount());
         }
     }
 
@@ -70,20 +70,20 @@ public record ShareCommand(Kind kind, ShareKey key, int leaderEpoch, ShareProgre
 
     /// Of a snapshot.
     public static ShareCommand read(Kind kind, FieldReader in) {
-        ShareKey key = new ShareKey(in.text(), in.number());
+        ShareGroupPartition key = new ShareGroupPartition(in.text(), in.number());
         int leaderEpoch = (int) in.number();
         int epoch = (int) in.number();
         long start = in.number();
-        List<Range> later = new ArrayList<>();
+        List<Range> ranges = new ArrayList<>();
         for (int left = in.count(FIELDS); left > 0; left--) {
-            later.add(
+            ranges.add(
                     new Range(
                             in.number(),
                             in.number(),
-                            NumberedEnum.of(Fate.class, in.number()),
+                            NumberedEnum.of(DeliveryState.class, in.number()),
                             (int) in.number()));
         }
         return new ShareCommand(
-                kind, key, leaderEpoch, new ShareProgress(epoch, start, List.copyOf(later)));
+                kind, key, leaderEpoch, new ShareProgress(epoch, start, List.copyOf(ranges)));
     }
 }

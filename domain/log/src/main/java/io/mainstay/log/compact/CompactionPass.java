@@ -1,9 +1,9 @@
 package io.mainstay.log.compact;
 
 import io.mainstay.log.command.BatchHeader;
-import io.mainstay.log.command.LogCommandCodec;
+import io.mainstay.log.command.PartitionCommandCodec;
 import io.mainstay.log.rules.BatchRules;
-import io.mainstay.log.view.BatchPlace;
+import io.mainstay.log.view.BatchLocation;
 import io.mainstay.log.view.PartitionView;
 
 import org.jspecify.annotations.Nullable;
@@ -25,16 +25,16 @@ public final class CompactionPass {
     private static final int STEP_BYTES = 1 << 20;
 
     private final PartitionView view;
-    private final Log log;
-    private final Sieve sieve;
+    private final Storage storage;
+    private final CompactionFilter filter;
     private final int pass;
     private int written;
 
     /// The partition's raft group.
-    public interface Log {
+    public interface Storage {
 
         /// Bytes of a batch as they were stored.
-        ByteBuffer read(BatchPlace place) throws IOException;
+        ByteBuffer read(BatchLocation location) throws IOException;
 
         /// Writes commands and waits until they are applied.
         ///
@@ -42,16 +42,16 @@ public final class CompactionPass {
         boolean write(List<ByteBuffer> commands);
 
         /// As [#write], for one batch above [BatchRules#MAX_SMALL_BYTES].
-        boolean writeLarge(ByteBuffer head, ByteBuffer batch);
+        boolean writeLarge(ByteBuffer header, ByteBuffer batch);
 
         /// The largest batch that can be written.
         int maxBatchBytes();
     }
 
-    public CompactionPass(PartitionView view, Log log, Sieve sieve) {
+    public CompactionPass(PartitionView view, Storage storage, CompactionFilter filter) {
         this.view = view;
-        this.log = log;
-        this.sieve = sieve;
+        this.storage = storage;
+        this.filter = filter;
         this.pass = view.compaction().pass() + 1;
     }
 
@@ -59,59 +59,59 @@ public final class CompactionPass {
     ///
     /// @param most records from here on are left alone, as somebody may still want the older ones; a batch begins there
     /// @return whether anything was compacted
-    public boolean run(long most) throws IOException {
+    public boolean run(long limitOffset) throws IOException {
         long from = Math.max(view.start(), view.compaction().end());
-        long end = note(from, most);
+        long end = buildOffsetMap(from, limitOffset);
         if (end <= from) {
             return false;
         }
         for (long at = view.start(); at < end; ) {
-            List<BatchPlace> places = view.batches(at, end, STEP_BYTES);
-            if (places.isEmpty()) {
+            List<BatchLocation> locations = view.batches(at, end, STEP_BYTES);
+            if (locations.isEmpty()) {
                 break;
             }
-            if (!write(places)) {
+            if (!write(locations)) {
                 return false;
             }
-            at = places.getLast().lastOffset() + 1;
+            at = locations.getLast().lastOffset() + 1;
         }
-        return log.write(
-                List.of(LogCommandCodec.compacted(view.id(), pass, view.start(), end, written)));
+        return storage.write(
+                List.of(PartitionCommandCodec.finishCompaction(view.id(), pass, view.start(), end, written)));
     }
 
     /// @return as far as their keys fit
-    private long note(long from, long most) throws IOException {
+    private long buildOffsetMap(long from, long limitOffset) throws IOException {
         long at = from;
-        while (at < most) {
-            List<BatchPlace> places = view.batches(at, most, STEP_BYTES);
-            if (places.isEmpty()) {
-                return most;
+        while (at < limitOffset) {
+            List<BatchLocation> locations = view.batches(at, limitOffset, STEP_BYTES);
+            if (locations.isEmpty()) {
+                return limitOffset;
             }
-            for (BatchPlace place : places) {
-                if (!sieve.note(batch(place))) {
+            for (BatchLocation location : locations) {
+                if (!filter.addKeys(readBatch(location))) {
                     return at;
                 }
-                at = place.lastOffset() + 1;
+                at = location.lastOffset() + 1;
             }
         }
         return at;
     }
 
-    private boolean write(List<BatchPlace> places) throws IOException {
-        List<ByteBuffer> commands = new ArrayList<>(places.size());
-        for (BatchPlace place : places) {
-            ByteBuffer left = left(batch(place));
-            if (left == null) {
+    private boolean write(List<BatchLocation> locations) throws IOException {
+        List<ByteBuffer> commands = new ArrayList<>(locations.size());
+        for (BatchLocation location : locations) {
+            ByteBuffer retained = filterBatch(readBatch(location));
+            if (retained == null) {
                 continue;
             }
             written++;
-            if (left.remaining() <= BatchRules.MAX_SMALL_BYTES) {
-                commands.add(LogCommandCodec.rewrite(view.id(), pass, left));
+            if (retained.remaining() <= BatchRules.MAX_SMALL_BYTES) {
+                commands.add(PartitionCommandCodec.rewrite(view.id(), pass, retained));
                 continue;
             }
-            ByteBuffer head =
-                    LogCommandCodec.rewrite(view.id(), pass, LogCommandCodec.headerOf(left));
-            if (!flush(commands) || !log.writeLarge(head, left)) {
+            ByteBuffer header =
+                    PartitionCommandCodec.rewrite(view.id(), pass, PartitionCommandCodec.headerOf(retained));
+            if (!flush(commands) || !storage.writeLarge(header, retained)) {
                 return false;
             }
         }
@@ -119,15 +119,15 @@ public final class CompactionPass {
     }
 
     private boolean flush(List<ByteBuffer> commands) {
-        boolean done = commands.isEmpty() || log.write(List.copyOf(commands));
+        boolean done = commands.isEmpty() || storage.write(List.copyOf(commands));
         commands.clear();
         return done;
     }
 
-    private @Nullable ByteBuffer left(ByteBuffer batch) {
+    private @Nullable ByteBuffer filterBatch(ByteBuffer batch) {
         try {
-            ByteBuffer left = sieve.sift(batch);
-            return left == null || left.remaining() <= log.maxBatchBytes() ? left : batch;
+            ByteBuffer retained = filter.filter(batch);
+            return retained == null || retained.remaining() <= storage.maxBatchBytes() ? retained : batch;
         } catch (RuntimeException e) {
             LOG.warn(
                     "partition {}: the records of a batch at offset {} cannot be read, and it stays whole",
@@ -139,12 +139,12 @@ public final class CompactionPass {
     }
 
     /// With its offset and leader epoch, which are not known when a batch is stored.
-    private ByteBuffer batch(BatchPlace place) throws IOException {
-        ByteBuffer stored = log.read(place);
+    private ByteBuffer readBatch(BatchLocation location) throws IOException {
+        ByteBuffer stored = storage.read(location);
         return ByteBuffer.allocate(stored.remaining())
                 .put(stored.duplicate())
                 .flip()
-                .putLong(0, place.baseOffset())
-                .putInt(BatchHeader.LEADER_EPOCH_AT, view.epochOf(place.baseOffset()));
+                .putLong(0, location.baseOffset())
+                .putInt(BatchHeader.LEADER_EPOCH_AT, view.epochOf(location.baseOffset()));
     }
 }

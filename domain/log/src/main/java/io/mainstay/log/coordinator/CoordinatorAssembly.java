@@ -44,9 +44,9 @@ record CoordinatorAssembly(
         GroupConfigManager settings) {
 
     /// How long the first members of a group wait for others, in milliseconds: each that comes later costs all of them a new assignment.
-    private static final int FIRST_REBALANCE_MS = 200;
+    private static final int INITIAL_REBALANCE_DELAY_MS = 200;
 
-    private static final int MOST_BUFFER_BYTES = 1 << 20;
+    private static final int MAX_BUFFER_BYTES = 1 << 20;
 
     /// Our parts.
     record Parts(
@@ -65,7 +65,7 @@ record CoordinatorAssembly(
                                 GroupCoordinatorConfig.OFFSETS_TOPIC_PARTITIONS_CONFIG,
                                 partitions,
                                 GroupCoordinatorConfig.GROUP_INITIAL_REBALANCE_DELAY_MS_CONFIG,
-                                FIRST_REBALANCE_MS));
+                                INITIAL_REBALANCE_DELAY_MS));
         GroupConfigManager groups =
                 new GroupConfigManager(config, ShareGroupConfig.fromProps(Map.of()));
         GroupCoordinatorMetrics metrics =
@@ -85,14 +85,14 @@ record CoordinatorAssembly(
                                         new GroupCoordinatorShard.Builder(config, groups)
                                                 .withAuthorizerPlugin(Optional.empty()))
                         .withWriteTimeout(Duration.ofMillis(config.offsetCommitTimeoutMs()))
-                        .withCoordinatorRuntimeMetrics(new NoMetrics())
+                        .withCoordinatorRuntimeMetrics(new NoopCoordinatorMetrics())
                         .withCoordinatorMetrics(metrics)
                         .withSerializer(new GroupCoordinatorRecordSerde())
                         .withCompression(Compression.NONE)
                         // The raft group gathers what comes while it writes.
                         .withAppendLingerMs(OptionalInt.of(0))
                         .withExecutorService(parts.background)
-                        .withCachedBufferMaxBytesSupplier(() -> MOST_BUFFER_BYTES)
+                        .withCachedBufferMaxBytesSupplier(() -> MAX_BUFFER_BYTES)
                         .build();
         return new CoordinatorAssembly(
                 service(log, config, runtime, metrics, groups, parts), runtime, groups);
@@ -115,7 +115,7 @@ record CoordinatorAssembly(
         }
     }
 
-    void topicsChanged(TopicImage.Delta delta) {
+    void onTopicsChanged(TopicImage.Delta delta) {
         CoordinatorMetadataImage image = delta.image();
         IMAGE.setVolatile(service, image);
         runtime.onMetadataUpdate(delta, image);

@@ -1,10 +1,10 @@
 package io.mainstay.log.coordinator;
 
-import io.mainstay.log.api.LogPosition;
-import io.mainstay.log.api.Logs;
-import io.mainstay.log.api.ShareKey;
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.api.ShareGroupPartition;
 import io.mainstay.log.api.ShareProgress;
-import io.mainstay.log.api.ShareTable;
+import io.mainstay.log.api.ShareProgressStore;
 import io.mainstay.log.api.TopicView;
 
 import org.apache.kafka.common.TopicPartition;
@@ -39,21 +39,21 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /// What Kafka's coordinator of share groups asks of records, answered from our [ShareTable] and [Logs].
-record SharePersister(ShareTable table, Logs logs) implements Persister, PartitionMetadataClient {
+record SharePersister(ShareProgressStore store, TopicStore topicStore) implements Persister, PartitionMetadataClient {
 
-    private @Nullable ShareKey key(String group, Uuid topic, int partition) {
-        TopicView known =
-                logs.topics()
+    private @Nullable ShareGroupPartition key(String group, Uuid topic, int partition) {
+        TopicView view =
+                topicStore.topics()
                         .topic(
                                 new UUID(
                                         topic.getMostSignificantBits(),
                                         topic.getLeastSignificantBits()));
-        return known == null || !known.has(partition)
+        return view == null || !view.hasPartition(partition)
                 ? null
-                : new ShareKey(group, known.partition(partition));
+                : new ShareGroupPartition(group, view.partitionId(partition));
     }
 
-    private static short error(boolean done) {
+    private static short errorCode(boolean done) {
         return (done ? Errors.NONE : Errors.COORDINATOR_NOT_AVAILABLE).code();
     }
 
@@ -61,35 +61,35 @@ record SharePersister(ShareTable table, Logs logs) implements Persister, Partiti
     ///
     /// @param change answers whether it was done
     /// @param done is told the errors by topic and partition
-    private <P extends PartitionIdData, R> CompletableFuture<R> each(
-            GroupTopicPartitionData<P> asked,
-            java.util.function.BiFunction<ShareKey, P, CompletableFuture<Boolean>> change,
+    private <P extends PartitionIdData, R> CompletableFuture<R> forEachPartition(
+            GroupTopicPartitionData<P> request,
+            java.util.function.BiFunction<ShareGroupPartition, P, CompletableFuture<Boolean>> change,
             java.util.function.Function<Map<Uuid, Map<Integer, Short>>, R> done) {
         Map<Uuid, Map<Integer, CompletableFuture<Boolean>>> all = new HashMap<>();
         List<CompletableFuture<Boolean>> futures = new ArrayList<>();
-        for (TopicData<P> topic : asked.topicsData()) {
-            Map<Integer, CompletableFuture<Boolean>> its = new HashMap<>();
+        for (TopicData<P> topic : request.topicsData()) {
+            Map<Integer, CompletableFuture<Boolean>> byPartition = new HashMap<>();
             for (P partition : topic.partitions()) {
-                ShareKey key = key(asked.groupId(), topic.topicId(), partition.partition());
-                CompletableFuture<Boolean> one =
+                ShareGroupPartition key = key(request.groupId(), topic.topicId(), partition.partition());
+                CompletableFuture<Boolean> future =
                         key == null
                                 ? CompletableFuture.completedFuture(false)
                                 : change.apply(key, partition);
-                its.put(partition.partition(), one);
-                futures.add(one);
+                byPartition.put(partition.partition(), future);
+                futures.add(future);
             }
-            all.put(topic.topicId(), its);
+            all.put(topic.topicId(), byPartition);
         }
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                 .thenApply(
                         nothing -> {
                             Map<Uuid, Map<Integer, Short>> errors = new HashMap<>();
                             all.forEach(
-                                    (topic, its) -> {
-                                        Map<Integer, Short> told = new HashMap<>();
-                                        its.forEach(
-                                                (index, one) -> told.put(index, error(one.join())));
-                                        errors.put(topic, told);
+                                    (topic, byPartition) -> {
+                                        Map<Integer, Short> errorCodes = new HashMap<>();
+                                        byPartition.forEach(
+                                                (index, future) -> errorCodes.put(index, errorCode(future.join())));
+                                        errors.put(topic, errorCodes);
                                     });
                             return done.apply(errors);
                         });
@@ -99,37 +99,37 @@ record SharePersister(ShareTable table, Logs logs) implements Persister, Partiti
     ///
     /// The table takes a repeated epoch for a retry and ignores it, but the coordinator resets
     /// offsets without raising the epoch. An explicit offset therefore gets an epoch of its own.
-    private CompletableFuture<Boolean> initialize(ShareKey key, int epoch, long startOffset) {
-        ShareProgress before = table.progress(key);
+    private CompletableFuture<Boolean> initialize(ShareGroupPartition key, int epoch, long startOffset) {
+        ShareProgress before = store.progress(key);
         int stored = before == null ? -1 : before.epoch();
         if (startOffset < 0) {
-            return table.begin(key, Math.max(epoch, stored), startOffset);
+            return store.initialize(key, Math.max(epoch, stored), startOffset);
         }
-        return table.begin(key, Math.max(epoch, stored + 1), startOffset)
+        return store.initialize(key, Math.max(epoch, stored + 1), startOffset)
                 .thenApply(
-                        taken -> {
+                        applied -> {
                             // This replica may have lagged and chosen an epoch that was in use.
-                            ShareProgress after = table.progress(key);
-                            return taken && after != null && after.start() == startOffset;
+                            ShareProgress after = store.progress(key);
+                            return applied && after != null && after.start() == startOffset;
                         });
     }
 
     @Override
     public CompletableFuture<InitializeShareGroupStateResult> initializeState(
             InitializeShareGroupStateParameters request) {
-        return each(
+        return forEachPartition(
                 request.groupTopicPartitionData(),
-                (key, wish) -> initialize(key, wish.stateEpoch(), wish.startOffset()),
+                (key, data) -> initialize(key, data.stateEpoch(), data.startOffset()),
                 errors -> {
-                    InitializeShareGroupStateResponseData answer =
+                    InitializeShareGroupStateResponseData response =
                             new InitializeShareGroupStateResponseData();
                     errors.forEach(
-                            (topic, its) -> {
+                            (topic, byPartition) -> {
                                 InitializeShareGroupStateResponseData.InitializeStateResult result =
                                         new InitializeShareGroupStateResponseData
                                                         .InitializeStateResult()
                                                 .setTopicId(topic);
-                                its.forEach(
+                                byPartition.forEach(
                                         (partition, error) ->
                                                 result.partitions()
                                                         .add(
@@ -137,27 +137,27 @@ record SharePersister(ShareTable table, Logs logs) implements Persister, Partiti
                                                                                 .PartitionResult()
                                                                         .setPartition(partition)
                                                                         .setErrorCode(error)));
-                                answer.results().add(result);
+                                response.results().add(result);
                             });
-                    return InitializeShareGroupStateResult.from(answer);
+                    return InitializeShareGroupStateResult.from(response);
                 });
     }
 
     @Override
     public CompletableFuture<DeleteShareGroupStateResult> deleteState(
             DeleteShareGroupStateParameters request) {
-        return each(
+        return forEachPartition(
                 request.groupTopicPartitionData(),
-                (key, wish) -> table.forget(key),
+                (key, data) -> store.delete(key),
                 errors -> {
-                    DeleteShareGroupStateResponseData answer =
+                    DeleteShareGroupStateResponseData response =
                             new DeleteShareGroupStateResponseData();
                     errors.forEach(
-                            (topic, its) -> {
+                            (topic, byPartition) -> {
                                 DeleteShareGroupStateResponseData.DeleteStateResult result =
                                         new DeleteShareGroupStateResponseData.DeleteStateResult()
                                                 .setTopicId(topic);
-                                its.forEach(
+                                byPartition.forEach(
                                         (partition, error) ->
                                                 result.partitions()
                                                         .add(
@@ -165,9 +165,9 @@ record SharePersister(ShareTable table, Logs logs) implements Persister, Partiti
                                                                                 .PartitionResult()
                                                                         .setPartition(partition)
                                                                         .setErrorCode(error)));
-                                answer.results().add(result);
+                                response.results().add(result);
                             });
-                    return DeleteShareGroupStateResult.from(answer);
+                    return DeleteShareGroupStateResult.from(response);
                 });
     }
 
@@ -175,7 +175,7 @@ record SharePersister(ShareTable table, Logs logs) implements Persister, Partiti
     public CompletableFuture<ReadShareGroupStateSummaryResult> readSummary(
             ReadShareGroupStateSummaryParameters request) {
         String group = request.groupTopicPartitionData().groupId();
-        ReadShareGroupStateSummaryResponseData answer =
+        ReadShareGroupStateSummaryResponseData response =
                 new ReadShareGroupStateSummaryResponseData();
         request.groupTopicPartitionData()
                 .topicsData()
@@ -187,47 +187,47 @@ record SharePersister(ShareTable table, Logs logs) implements Persister, Partiti
                                             .setTopicId(topic.topicId());
                             topic.partitions()
                                     .forEach(
-                                            each ->
+                                            partitionData ->
                                                     result.partitions()
                                                             .add(
                                                                     summary(
                                                                             key(
                                                                                     group,
                                                                                     topic.topicId(),
-                                                                                    each
+                                                                                    partitionData
                                                                                             .partition()),
-                                                                            each.partition())));
-                            answer.results().add(result);
+                                                                            partitionData.partition())));
+                            response.results().add(result);
                         });
-        return CompletableFuture.completedFuture(ReadShareGroupStateSummaryResult.from(answer));
+        return CompletableFuture.completedFuture(ReadShareGroupStateSummaryResult.from(response));
     }
 
     private ReadShareGroupStateSummaryResponseData.PartitionResult summary(
-            @Nullable ShareKey key, int partition) {
+            @Nullable ShareGroupPartition key, int partition) {
         ReadShareGroupStateSummaryResponseData.PartitionResult result =
                 new ReadShareGroupStateSummaryResponseData.PartitionResult()
                         .setPartition(partition);
-        ShareProgress progress = key == null ? null : table.progress(key);
+        ShareProgress progress = key == null ? null : store.progress(key);
         return progress == null
                 ? result.setStartOffset(ShareProgress.UNKNOWN)
                 : result.setStateEpoch(progress.epoch())
                         .setStartOffset(progress.start())
-                        .setDeliveryCompleteCount((int) progress.settledLater());
+                        .setDeliveryCompleteCount((int) progress.settledAfterStart());
     }
 
     @Override
     public CompletableFuture<ReadShareGroupStateResult> readState(
             ReadShareGroupStateParameters request) {
-        return ofLeaders();
+        return unsupported();
     }
 
     @Override
     public CompletableFuture<WriteShareGroupStateResult> writeState(
             WriteShareGroupStateParameters request) {
-        return ofLeaders();
+        return unsupported();
     }
 
-    private static <T> CompletableFuture<T> ofLeaders() {
+    private static <T> CompletableFuture<T> unsupported() {
         return CompletableFuture.failedFuture(
                 new UnsupportedOperationException("leaders of partitions use the table itself"));
     }
@@ -243,14 +243,14 @@ record SharePersister(ShareTable table, Logs logs) implements Persister, Partiti
             Set<TopicPartition> partitions) {
         Map<TopicPartition, CompletableFuture<OffsetResponse>> all = new HashMap<>();
         for (TopicPartition partition : partitions) {
-            TopicView topic = logs.topics().topic(partition.topic());
-            LogPosition position = topic == null ? null : logs.latest(topic, partition.partition());
+            TopicView topic = topicStore.topics().topic(partition.topic());
+            PartitionOffsets offsets = topic == null ? null : topicStore.localOffsets(topic, partition.partition());
             all.put(
                     partition,
                     CompletableFuture.completedFuture(
-                            position == null
+                            offsets == null
                                     ? new OffsetResponse(-1, Errors.UNKNOWN_TOPIC_OR_PARTITION)
-                                    : new OffsetResponse(position.end(), Errors.NONE)));
+                                    : new OffsetResponse(offsets.end(), Errors.NONE)));
         }
         return all;
     }

@@ -1,9 +1,9 @@
 package io.mainstay.log.coordinator;
 
 import io.mainstay.log.api.ProducerTransactions;
-import io.mainstay.log.command.TransactionCommand;
-import io.mainstay.log.coordinator.TransactionLog.Replica;
-import io.mainstay.log.view.TransactionView;
+import io.mainstay.log.command.ProducerTransactionCommand;
+import io.mainstay.log.coordinator.TransactionStateStore.Replica;
+import io.mainstay.log.view.ProducerTransactionView;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 
@@ -35,65 +35,65 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
     private static final Duration TICK = Duration.ofSeconds(1);
 
     private final Platform platform;
-    private final TransactionLog log;
-    private final ConsumerGroups consumers;
-    private final Markers markers;
+    private final TransactionStateStore store;
+    private final ConsumerGroupCoordinator groupCoordinator;
+    private final MarkerWriter markers;
     private final Threads.Handle ticker;
 
     /// Transactional ids whose markers are being written.
-    private final Map<String, CompletableFuture<Boolean>> ending = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<Boolean>> completing = new ConcurrentHashMap<>();
 
     /// Writes the marker of a transaction to a partition of a topic.
-    public interface Markers {
+    public interface MarkerWriter {
         /// @param transaction its [number][TransactionView#number], or 0
         /// @return whether the partition has stored it, or is deleted
-        CompletableFuture<Boolean> end(
+        CompletableFuture<Boolean> write(
                 long partition, long transaction, boolean commit, ByteBuffer marker);
     }
 
     /// Starts to serve. The raft groups are running.
     public TransactionCoordinator(
-            Platform platform, TransactionLog log, ConsumerGroups consumers, Markers markers) {
+            Platform platform, TransactionStateStore store, ConsumerGroupCoordinator groupCoordinator, MarkerWriter markers) {
         this.platform = platform;
-        this.log = log;
-        this.consumers = consumers;
+        this.store = store;
+        this.groupCoordinator = groupCoordinator;
         this.markers = markers;
         this.ticker = platform.threads().every("mainstay-transactions", TICK, this::tick);
     }
 
     @Override
-    public CompletableFuture<Boolean> ready() {
-        return log.places().ready();
+    public CompletableFuture<Boolean> ensureTopic() {
+        return store.coordinatorPartitions().ensureTopic();
     }
 
     @Override
     public int coordinator(String name) {
-        return log.places().leaderOf(log.places().partitionOf(name));
+        return store.coordinatorPartitions().leaderOf(store.coordinatorPartitions().partitionOf(name));
     }
 
     @Override
     public boolean supportsEpochBump() {
-        return log.isNumbered();
+        return store.supportsNumberedTransactions();
     }
 
     private static CompletableFuture<Outcome> notCoordinator() {
-        return CompletableFuture.completedFuture(new Refused(Reason.NOT_COORDINATOR));
+        return CompletableFuture.completedFuture(new Rejected(Reason.NOT_COORDINATOR));
     }
 
-    private long freshId() {
+    private long randomProducerId() {
         return platform.random().nextLong() >>> 2;
     }
 
     @Override
-    public CompletableFuture<Outcome> begin(String name, int timeoutMs, Producer known) {
-        if (!log.isLed(name)) {
+    public CompletableFuture<Outcome> initProducer(String name, int timeoutMs, Producer expected) {
+        if (!store.isCoordinator(name)) {
             return notCoordinator();
         }
-        return log.propose(
-                        log.isNumbered()
-                                ? new TransactionCommand.Initialize(
-                                        name, timeoutMs, known, freshId())
-                                : new TransactionCommand.Begin(name, timeoutMs, known, freshId()))
+        return store.propose(
+                        store.supportsNumberedTransactions()
+                                ? new ProducerTransactionCommand.Initialize(
+                                        name, timeoutMs, expected, randomProducerId())
+                                : new ProducerTransactionCommand.Begin(name, timeoutMs, expected, randomProducerId()))
                 .thenApply(
                         outcome -> {
                             // The predecessor's transaction need not wait for the next tick.
@@ -103,28 +103,28 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
     }
 
     @Override
-    public CompletableFuture<Outcome> add(
+    public CompletableFuture<Outcome> addPartitions(
             String name,
             Producer producer,
             Collection<Long> partitions,
             Collection<String> groups) {
-        List<Integer> ofGroups = groups.stream().map(consumers::partitionOf).distinct().toList();
-        return log.isLed(name)
-                ? log.propose(log.addition(name, producer, List.copyOf(partitions), ofGroups))
+        List<Integer> groupPartitions = groups.stream().map(groupCoordinator::partitionOf).distinct().toList();
+        return store.isCoordinator(name)
+                ? store.propose(store.addPartitionsCommand(name, producer, List.copyOf(partitions), groupPartitions))
                 : notCoordinator();
     }
 
     @Override
-    public CompletableFuture<Outcome> end(
+    public CompletableFuture<Outcome> endTransaction(
             String name, Producer producer, boolean commit, boolean bumpsEpoch) {
-        if (!log.isLed(name)) {
+        if (!store.isCoordinator(name)) {
             return notCoordinator();
         }
-        return log.propose(
-                        log.isNumbered() || bumpsEpoch
-                                ? new TransactionCommand.Decide(
-                                        name, producer, commit, bumpsEpoch, freshId())
-                                : new TransactionCommand.End(name, producer, commit, false))
+        return store.propose(
+                        store.supportsNumberedTransactions() || bumpsEpoch
+                                ? new ProducerTransactionCommand.Decide(
+                                        name, producer, commit, bumpsEpoch, randomProducerId())
+                                : new ProducerTransactionCommand.End(name, producer, commit, false))
                 .thenCompose(
                         outcome ->
                                 outcome instanceof Done
@@ -133,7 +133,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
                                                         done ->
                                                                 done
                                                                         ? outcome
-                                                                        : new Refused(Reason.BUSY))
+                                                                        : new Rejected(Reason.BUSY))
                                         : CompletableFuture.completedFuture(outcome));
     }
 
@@ -141,37 +141,37 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
     ///
     /// @return whether no marker is missing now
     private CompletableFuture<Boolean> finish(String name) {
-        TransactionView now = log.local(name);
-        if (now == null || !now.state().isEnding()) {
+        ProducerTransactionView state = store.local(name);
+        if (state == null || !state.state().isEnding()) {
             return CompletableFuture.completedFuture(true);
         }
-        if (!log.isLed(name)) {
+        if (!store.isCoordinator(name)) {
             return CompletableFuture.completedFuture(false);
         }
-        CompletableFuture<Boolean> mine = new CompletableFuture<>();
-        CompletableFuture<Boolean> other = ending.putIfAbsent(name, mine);
-        if (other != null) {
+        CompletableFuture<Boolean> completion = new CompletableFuture<>();
+        CompletableFuture<Boolean> pending = completing.putIfAbsent(name, completion);
+        if (pending != null) {
             // It may belong to the transaction before this one.
-            return other.thenCompose(done -> done ? finish(name) : other);
+            return pending.thenCompose(done -> done ? finish(name) : pending);
         }
-        TransactionCommand complete =
-                now.number() == 0
-                        ? new TransactionCommand.Ended(name, now.producer())
-                        : new TransactionCommand.Complete(name, now.number());
+        ProducerTransactionCommand complete =
+                state.number() == 0
+                        ? new ProducerTransactionCommand.Ended(name, state.producer())
+                        : new ProducerTransactionCommand.Complete(name, state.number());
         var unused =
-                writeMarkers(now)
+                writeMarkers(state)
                         .thenCompose(
                                 stored ->
                                         stored
-                                                ? log.propose(complete)
+                                                ? store.propose(complete)
                                                         .thenApply(Done.class::isInstance)
                                                 : CompletableFuture.completedFuture(false))
                         .whenComplete(
                                 (done, failed) -> {
-                                    ending.remove(name);
-                                    mine.complete(failed == null && done);
+                                    completing.remove(name);
+                                    completion.complete(failed == null && done);
                                 });
-        return mine;
+        return completion;
     }
 
     /// The control batch that ends a producer's transaction in a partition.
@@ -185,39 +185,39 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
                 .buffer();
     }
 
-    private CompletableFuture<Boolean> writeMarkers(TransactionView now) {
-        ByteBuffer marker = marker(platform.clock().wallMs(), now.producer(), now.isCommit());
+    private CompletableFuture<Boolean> writeMarkers(ProducerTransactionView state) {
+        ByteBuffer marker = marker(platform.clock().wallMs(), state.producer(), state.isCommit());
         List<CompletableFuture<Boolean>> stored = new ArrayList<>();
-        for (long partition : now.partitions()) {
-            stored.add(markers.end(partition, now.number(), now.isCommit(), marker));
+        for (long partition : state.partitions()) {
+            stored.add(markers.write(partition, state.number(), state.isCommit(), marker));
         }
-        for (int group : now.groups()) {
-            stored.add(consumers.endTransaction(group, now.producer(), now.isCommit()));
+        for (int group : state.groups()) {
+            stored.add(groupCoordinator.endTransaction(group, state.producer(), state.isCommit()));
         }
-        return TransactionLog.all(stored);
+        return TransactionStateStore.allTrue(stored);
     }
 
     @Override
-    public List<Named> all() {
-        return log.led().stream()
+    public List<TransactionDescription> list() {
+        return store.ledReplicas().stream()
                 .flatMap(replica -> replica.machine.producers().stream())
-                .map(TransactionCoordinator::named)
+                .map(TransactionCoordinator::describe)
                 .toList();
     }
 
     @Override
     public boolean isCoordinator(String name) {
-        return log.isLed(name);
+        return store.isCoordinator(name);
     }
 
     @Override
-    public @Nullable Named find(String name) {
-        TransactionView view = log.local(name);
-        return view == null ? null : named(view);
+    public @Nullable TransactionDescription find(String name) {
+        ProducerTransactionView view = store.local(name);
+        return view == null ? null : describe(view);
     }
 
-    private static Named named(TransactionView view) {
-        return new Named(
+    private static TransactionDescription describe(ProducerTransactionView view) {
+        return new TransactionDescription(
                 view.name(),
                 view.producer(),
                 view.timeoutMs(),
@@ -225,22 +225,22 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
                 view.sinceMs(),
                 view.partitions(),
                 view.groups(),
-                view.ending(),
+                view.endReason(),
                 view.isCommit());
     }
 
     /// Aborts transactions that have timed out, and resumes those that are decided.
     private void tick() {
-        for (Replica replica : log.led()) {
-            long now = replica.group.timeMs();
-            for (TransactionView view : replica.machine.producers()) {
-                if (view.state() == State.OPEN && now - view.sinceMs() > view.timeoutMs()) {
-                    TransactionCommand abort =
-                            log.isNumbered()
-                                    ? new TransactionCommand.Expire(view.name(), freshId())
-                                    : new TransactionCommand.End(
+        for (Replica replica : store.ledReplicas()) {
+            long state = replica.group.timeMs();
+            for (ProducerTransactionView view : replica.machine.producers()) {
+                if (view.state() == State.OPEN && state - view.sinceMs() > view.timeoutMs()) {
+                    ProducerTransactionCommand abort =
+                            store.supportsNumberedTransactions()
+                                    ? new ProducerTransactionCommand.Expire(view.name(), randomProducerId())
+                                    : new ProducerTransactionCommand.End(
                                             view.name(), view.producer(), false, true);
-                    var unused = log.propose(abort).thenCompose(outcome -> finish(view.name()));
+                    var unused = store.propose(abort).thenCompose(outcome -> finish(view.name()));
                 } else if (view.state().isEnding()) {
                     var unused = finish(view.name());
                 }

@@ -2,9 +2,9 @@ package io.mainstay.log.rules;
 
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.log.api.AppendOutcome.Reason;
-import io.mainstay.log.api.AppendOutcome.Refused;
+import io.mainstay.log.api.AppendOutcome.Rejected;
 import io.mainstay.log.command.BatchHeader;
-import io.mainstay.log.command.LogCommandCodec;
+import io.mainstay.log.command.PartitionCommandCodec;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +16,11 @@ import java.util.zip.CRC32C;
 public final class BatchRules {
 
     /// The largest batch that is stored: room for a record of 32 MiB with its key and headers.
-    public static final int MOST_BYTES = 33 << 20;
+    public static final int MAX_BATCH_BYTES = 33 << 20;
 
     /// The largest batch that fits one entry of the log; others are large commands.
     public static final int MAX_SMALL_BYTES =
-            Proposal.MAX_BYTES - Proposal.COMMAND_HEADER_BYTES - LogCommandCodec.APPEND_BYTES;
+            Proposal.MAX_BYTES - Proposal.COMMAND_HEADER_BYTES - PartitionCommandCodec.APPEND_BYTES;
 
     /// Of one record of a compressed batch: readers on the node hold it in the heap.
     public static final int MAX_DECOMPRESSED_RECORD_BYTES = 64 << 20;
@@ -36,7 +36,7 @@ public final class BatchRules {
     /// Checks that the bytes are exactly one batch of format 2; `null` if they are.
     ///
     /// @param batch from its position to its limit
-    public static @Nullable Refused framingRefusal(ByteBuffer batch) {
+    public static @Nullable Rejected validateFraming(ByteBuffer batch) {
         int bytes = batch.remaining();
         int at = batch.position();
         int length =
@@ -45,7 +45,7 @@ public final class BatchRules {
                         : batch.getInt(at + BatchHeader.LENGTH_AT);
         int magic = bytes > BatchHeader.MAGIC_AT ? batch.get(at + BatchHeader.MAGIC_AT) : 0;
         if (length < MIN_LENGTH || magic < 0 || magic > BatchHeader.MAGIC) {
-            return broken(
+            return corrupt(
                     "Batch has an impossible length (%d) or format (%d)".formatted(length, magic));
         }
         if (length != bytes - BatchHeader.BEFORE_LENGTH_BYTES) {
@@ -57,7 +57,7 @@ public final class BatchRules {
             return invalid("Batch has format %d (allowed: 2)".formatted(magic));
         }
         return bytes < BatchHeader.BYTES
-                ? broken("Batch has %d bytes, fewer than its header".formatted(bytes))
+                ? corrupt("Batch has %d bytes, fewer than its header".formatted(bytes))
                 : null;
     }
 
@@ -65,8 +65,8 @@ public final class BatchRules {
     ///
     /// @param batch from its position to its limit
     /// @param most bytes that its topic allows
-    public static @Nullable Refused refusal(ByteBuffer batch, int most) {
-        Refused framing = framingRefusal(batch);
+    public static @Nullable Rejected validate(ByteBuffer batch, int maxBytes) {
+        Rejected framing = validateFraming(batch);
         if (framing != null) {
             return framing;
         }
@@ -76,19 +76,19 @@ public final class BatchRules {
             return invalid(
                     "Batch has the base offset %d (allowed: 0)".formatted(batch.getLong(at)));
         }
-        if (bytes > Math.min(most, MOST_BYTES)) {
-            return new Refused(
+        if (bytes > Math.min(maxBytes, MAX_BATCH_BYTES)) {
+            return new Rejected(
                     Reason.TOO_LARGE,
                     "a batch of %d bytes, allowed: %d"
-                            .formatted(bytes, Math.min(most, MOST_BYTES)));
+                            .formatted(bytes, Math.min(maxBytes, MAX_BATCH_BYTES)));
         }
         if (batch.getInt(at + BatchHeader.CRC_AT) != crc(batch)) {
-            return broken("the checksum of the batch does not match its bytes");
+            return corrupt("the checksum of the batch does not match its bytes");
         }
-        return countRefusal(batch, at);
+        return validateHeader(batch, at);
     }
 
-    private static @Nullable Refused countRefusal(ByteBuffer batch, int at) {
+    private static @Nullable Rejected validateHeader(ByteBuffer batch, int at) {
         BatchHeader header = BatchHeader.read(batch);
         int count = batch.getInt(at + BatchHeader.COUNT_AT);
         if (count <= 0 || header.lastOffsetDelta() != count - 1) {
@@ -127,22 +127,22 @@ public final class BatchRules {
     }
 
     /// Gives the batch the time at which it came, in the place of its producer's.
-    public static void stamp(ByteBuffer batch, long timeMs) {
+    public static void setLogAppendTime(ByteBuffer batch, long timeMs) {
         int at = batch.position();
         batch.putShort(
                 at + BatchHeader.ATTRIBUTES_AT,
                 (short)
                         (batch.getShort(at + BatchHeader.ATTRIBUTES_AT)
-                                | BatchHeader.TIME_OF_APPEND));
-        batch.putLong(at + BatchHeader.NEWEST_MS_AT, timeMs);
+                                | BatchHeader.LOG_APPEND_TIME));
+        batch.putLong(at + BatchHeader.MAX_TIMESTAMP_AT, timeMs);
         batch.putInt(at + BatchHeader.CRC_AT, crc(batch));
     }
 
-    private static Refused invalid(String message) {
-        return new Refused(Reason.INVALID, message);
+    private static Rejected invalid(String message) {
+        return new Rejected(Reason.INVALID, message);
     }
 
-    private static Refused broken(String message) {
-        return new Refused(Reason.BROKEN, message);
+    private static Rejected corrupt(String message) {
+        return new Rejected(Reason.CORRUPT, message);
     }
 }

@@ -3,7 +3,7 @@ package io.mainstay.log.rules;
 import io.mainstay.log.api.ArrivalMark;
 import io.mainstay.log.api.TopicSetting;
 import io.mainstay.log.api.TopicView;
-import io.mainstay.log.view.BatchPlace;
+import io.mainstay.log.view.BatchLocation;
 import io.mainstay.log.view.PartitionView;
 
 /// Decides which records of a partition have expired.
@@ -29,8 +29,8 @@ public final class RetentionRules {
         if (expiresByAge(topic)) {
             long cutoffMs = nowMs - topic.number(TopicSetting.RETENTION_MS);
             start = Math.max(start, markOf(topic, view).arrivedBefore(cutoffMs));
-            BatchPlace young = view.since(cutoffMs, start);
-            start = young == null ? view.end() : Math.max(start, young.baseOffset());
+            BatchLocation oldestUnexpired = view.firstBatchSince(cutoffMs, start);
+            start = oldestUnexpired == null ? view.end() : Math.max(start, oldestUnexpired.baseOffset());
         }
         // What belongs to an open transaction is still to be read.
         return Math.min(start, view.stableEnd());
@@ -47,11 +47,11 @@ public final class RetentionRules {
                         ? view.start()
                         : Math.max(view.start(), view.compaction().end());
         return markOf(topic, view).endOffset() <= from
-                && view.since(nowMs + CLOCK_SKEW_MS, from) != null;
+                && view.firstBatchSince(nowMs + CLOCK_SKEW_MS, from) != null;
     }
 
     public static ArrivalMark markOf(TopicView topic, PartitionView view) {
-        return topic.arrivals().getOrDefault(TopicView.indexOf(view.id()), ArrivalMark.NONE);
+        return topic.arrivalMarks().getOrDefault(TopicView.indexOf(view.id()), ArrivalMark.NONE);
     }
 
     private static boolean deletes(TopicView topic) {

@@ -6,8 +6,8 @@ import io.mainstay.log.api.TopicChange.Configure;
 import io.mainstay.log.api.TopicChange.Create;
 import io.mainstay.log.api.TopicChange.Delete;
 import io.mainstay.log.api.TopicChange.Grow;
-import io.mainstay.log.api.TopicOutcome.Reason;
-import io.mainstay.log.api.TopicOutcome.Refused;
+import io.mainstay.log.api.TopicChangeOutcome.Reason;
+import io.mainstay.log.api.TopicChangeOutcome.Rejected;
 import io.mainstay.log.api.TopicSetting;
 import io.mainstay.log.api.TopicView;
 
@@ -21,10 +21,10 @@ import java.util.TreeMap;
 public final class TopicRules {
 
     /// Characters: file names of Kafka's brokers had room for as many.
-    private static final int MOST_NAME_LENGTH = 249;
+    private static final int MAX_NAME_LENGTH = 249;
 
     /// Of one topic.
-    public static final int MOST_PARTITIONS = 10_000;
+    public static final int MAX_PARTITIONS = 10_000;
 
     /// Settings with an effect that a node of release 0.2.0 would ignore, and that it rejected.
     private static final Set<TopicSetting> UNKNOWN_TO_LEGACY_NODES =
@@ -40,19 +40,19 @@ public final class TopicRules {
     ///
     /// @param present the topic of that name, if there is one
     /// @param legacy whether the cluster may still have nodes of release 0.2.0
-    public static @Nullable Refused refusal(
-            TopicChange change, @Nullable TopicView present, boolean legacy) {
+    public static @Nullable Rejected validate(
+            TopicChange change, @Nullable TopicView current, boolean legacy) {
         return switch (change) {
             case Create(String name, int partitions, var settings) -> {
-                Refused refused = nameRefusal(name);
-                refused = refused == null ? partitionsRefusal(partitions) : refused;
-                yield refused == null ? settingsRefusal(settings, Map.of(), legacy) : refused;
+                Rejected rejection = validateName(name);
+                rejection = rejection == null ? validatePartitions(partitions) : rejection;
+                yield rejection == null ? validateSettings(settings, Map.of(), legacy) : rejection;
             }
             case Delete _ -> null;
-            case Grow(String _, int partitions) -> partitionsRefusal(partitions);
+            case Grow(String _, int partitions) -> validatePartitions(partitions);
             case Configure(String _, var settings) ->
-                    settingsRefusal(
-                            settings, present == null ? Map.of() : present.settings(), legacy);
+                    validateSettings(
+                            settings, current == null ? Map.of() : current.settings(), legacy);
         };
     }
 
@@ -80,26 +80,26 @@ public final class TopicRules {
 
     private static String canonical(String key, String value) {
         TopicSetting setting = Check.present(TopicSetting.of(key), "a known setting");
-        return Check.present(SettingParser.canonical(setting, value), "a valid value");
+        return Check.present(TopicSettingParser.canonical(setting, value), "a valid value");
     }
 
     /// Kafka's rule.
-    public static @Nullable Refused nameRefusal(String name) {
-        boolean good =
+    public static @Nullable Rejected validateName(String name) {
+        boolean valid =
                 !name.isEmpty()
-                        && name.length() <= MOST_NAME_LENGTH
+                        && name.length() <= MAX_NAME_LENGTH
                         && !name.equals(".")
                         && !name.equals("..")
-                        && name.chars().allMatch(TopicRules::isGood);
-        return good
+                        && name.chars().allMatch(TopicRules::isLegalChar);
+        return valid
                 ? null
-                : new Refused(
+                : new Rejected(
                         Reason.BAD_NAME,
                         "the topic name '%s' is not 1 to %d letters a to z or A to Z, digits, '.', '_' or '-'"
-                                .formatted(shown(name), MOST_NAME_LENGTH));
+                                .formatted(abbreviate(name), MAX_NAME_LENGTH));
     }
 
-    private static boolean isGood(int c) {
+    private static boolean isLegalChar(int c) {
         return c >= 'a' && c <= 'z'
                 || c >= 'A' && c <= 'Z'
                 || c >= '0' && c <= '9'
@@ -108,29 +108,29 @@ public final class TopicRules {
                 || c == '-';
     }
 
-    private static String shown(String text) {
-        return text.length() <= MOST_NAME_LENGTH ? text : text.substring(0, MOST_NAME_LENGTH) + "…";
+    private static String abbreviate(String text) {
+        return text.length() <= MAX_NAME_LENGTH ? text : text.substring(0, MAX_NAME_LENGTH) + "…";
     }
 
-    private static @Nullable Refused partitionsRefusal(int partitions) {
-        return partitions >= 1 && partitions <= MOST_PARTITIONS
+    private static @Nullable Rejected validatePartitions(int partitions) {
+        return partitions >= 1 && partitions <= MAX_PARTITIONS
                 ? null
-                : new Refused(
+                : new Rejected(
                         Reason.BAD_PARTITIONS,
                         "a topic has 1 to %d partitions, not %d"
-                                .formatted(MOST_PARTITIONS, partitions));
+                                .formatted(MAX_PARTITIONS, partitions));
     }
 
     /// As in Kafka, removing an unknown key is no error.
-    private static @Nullable Refused settingsRefusal(
+    private static @Nullable Rejected validateSettings(
             Map<String, ? extends @Nullable String> changes,
-            Map<String, String> present,
+            Map<String, String> current,
             boolean legacy) {
-        for (Map.Entry<String, ? extends @Nullable String> one : changes.entrySet()) {
-            String value = one.getValue();
-            Refused refused = value == null ? null : valueRefusal(one.getKey(), value, legacy);
-            if (refused != null) {
-                return refused;
+        for (Map.Entry<String, ? extends @Nullable String> entry : changes.entrySet()) {
+            String value = entry.getValue();
+            Rejected rejection = value == null ? null : validateValue(entry.getKey(), value, legacy);
+            if (rejection != null) {
+                return rejection;
             }
         }
         TopicSetting minLag = TopicSetting.MIN_COMPACTION_LAG_MS;
@@ -138,53 +138,53 @@ public final class TopicRules {
         if (!changes.containsKey(minLag.key()) && !changes.containsKey(maxLag.key())) {
             return null;
         }
-        long min = numberAfter(minLag, changes, present);
-        long max = numberAfter(maxLag, changes, present);
+        long min = valueAfterChange(minLag, changes, current);
+        long max = valueAfterChange(maxLag, changes, current);
         return max >= 0 && min > max
-                ? bad("%s (%d) is above %s (%d)".formatted(minLag.key(), min, maxLag.key(), max))
+                ? invalidSetting("%s (%d) is above %s (%d)".formatted(minLag.key(), min, maxLag.key(), max))
                 : null;
     }
 
-    private static long numberAfter(
+    private static long valueAfterChange(
             TopicSetting setting,
             Map<String, ? extends @Nullable String> changes,
-            Map<String, String> present) {
+            Map<String, String> current) {
         String value =
                 changes.containsKey(setting.key())
                         ? changes.get(setting.key())
-                        : present.get(setting.key());
-        return Long.parseLong(value == null ? setting.usual() : value.trim());
+                        : current.get(setting.key());
+        return Long.parseLong(value == null ? setting.defaultValue() : value.trim());
     }
 
-    private static @Nullable Refused valueRefusal(String key, String value, boolean legacy) {
+    private static @Nullable Rejected validateValue(String key, String value, boolean legacy) {
         TopicSetting setting = TopicSetting.of(key);
         if (setting == null) {
-            return bad("there is no setting '%s' of a topic".formatted(shown(key)));
+            return invalidSetting("there is no setting '%s' of a topic".formatted(abbreviate(key)));
         }
-        String canonical = SettingParser.canonical(setting, value);
+        String canonical = TopicSettingParser.canonical(setting, value);
         if (canonical == null) {
-            return bad(
+            return invalidSetting(
                     "%s is '%s', allowed: %s"
-                            .formatted(key, shown(value), SettingParser.describe(setting)));
+                            .formatted(key, abbreviate(value), TopicSettingParser.describe(setting)));
         }
-        if (canonical.equals(setting.usual())) {
+        if (canonical.equals(setting.defaultValue())) {
             return null;
         }
         if (setting == TopicSetting.REMOTE_STORAGE_ENABLE) {
-            return bad(key + " cannot be true: tiered storage is not supported");
+            return invalidSetting(key + " cannot be true: tiered storage is not supported");
         }
         if (setting == TopicSetting.MAX_DECOMPRESSED_MESSAGE_BYTES
                 && Long.parseLong(canonical) > BatchRules.MAX_DECOMPRESSED_RECORD_BYTES) {
-            return bad(
+            return invalidSetting(
                     "%s is %s, above the node's limit of %d"
                             .formatted(key, canonical, BatchRules.MAX_DECOMPRESSED_RECORD_BYTES));
         }
         return legacy && UNKNOWN_TO_LEGACY_NODES.contains(setting)
-                ? bad(key + " cannot be set until 'mainstay cluster finalize' ends the upgrade")
+                ? invalidSetting(key + " cannot be set until 'mainstay cluster finalize' ends the upgrade")
                 : null;
     }
 
-    private static Refused bad(String message) {
-        return new Refused(Reason.BAD_SETTING, message);
+    private static Rejected invalidSetting(String message) {
+        return new Rejected(Reason.BAD_SETTING, message);
     }
 }

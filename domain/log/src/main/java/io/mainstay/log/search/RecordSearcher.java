@@ -4,7 +4,7 @@ import io.mainstay.log.api.ReadOutcome;
 import io.mainstay.log.api.RecordSearch;
 import io.mainstay.log.api.RecordSearch.Header;
 import io.mainstay.log.api.RecordSearch.Result;
-import io.mainstay.log.api.RecordSearch.Seen;
+import io.mainstay.log.api.RecordSearch.RecordPreview;
 import io.mainstay.log.rules.BatchRules;
 
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -25,17 +25,17 @@ import java.util.function.Consumer;
 /// One [RecordSearch]: reads on, piece by piece, until it has enough or has looked at enough. One piece at a time.
 public final class RecordSearcher {
 
-    private static final int PIECE_BYTES = 1 << 20;
-    private static final int MOST_PIECES = 32;
-    private static final int MOST_HEADERS = 32;
+    private static final int READ_BYTES = 1 << 20;
+    private static final int MAX_READS = 32;
+    private static final int MAX_HEADERS = 32;
 
     private final Source source;
-    private final RecordSearch asked;
+    private final RecordSearch request;
     private final Executor workers;
-    private final List<Seen> found = new ArrayList<>();
-    private final CompletableFuture<Result> answer = new CompletableFuture<>();
+    private final List<RecordPreview> found = new ArrayList<>();
+    private final CompletableFuture<Result> result = new CompletableFuture<>();
     private long next;
-    private int pieces;
+    private int reads;
 
     /// The partition that is searched, on any node with a copy of it.
     public interface Source {
@@ -46,80 +46,80 @@ public final class RecordSearcher {
     }
 
     /// @param workers unfold records, which may take a while
-    public RecordSearcher(Source source, RecordSearch asked, Executor workers) {
+    public RecordSearcher(Source source, RecordSearch request, Executor workers) {
         this.source = source;
-        this.asked = asked;
+        this.request = request;
         this.workers = workers;
-        this.next = asked.offset();
+        this.next = request.offset();
     }
 
     /// Once.
-    public CompletableFuture<Result> begin() {
-        if (asked.sinceMs() < 0) {
-            goOn();
+    public CompletableFuture<Result> start() {
+        if (request.sinceMs() < 0) {
+            readNext();
         } else {
             var _ =
-                    source.offsetSince(asked.sinceMs())
+                    source.offsetSince(request.sinceMs())
                             .whenComplete(
                                     (offset, failure) -> {
                                         if (offset == null) {
-                                            end("Search by timestamp failed: " + failure);
+                                            complete("Search by timestamp failed: " + failure);
                                         } else {
                                             next = offset;
-                                            goOn();
+                                            readNext();
                                         }
                                     });
         }
-        return answer;
+        return result;
     }
 
-    private void goOn() {
-        source.read(next, PIECE_BYTES, this::later);
+    private void readNext() {
+        source.read(next, READ_BYTES, this::scheduleScan);
     }
 
-    private void later(ReadOutcome outcome) {
+    private void scheduleScan(ReadOutcome outcome) {
         workers.execute(
                 () -> {
                     try {
-                        look(outcome);
+                        scan(outcome);
                     } catch (RuntimeException e) {
-                        end("the records at offset %d cannot be read: %s".formatted(next, e));
+                        complete("the records at offset %d cannot be read: %s".formatted(next, e));
                     }
                 });
     }
 
-    private void look(ReadOutcome outcome) {
+    private void scan(ReadOutcome outcome) {
         switch (outcome) {
-            case ReadOutcome.Found(var position, var records, var _) -> {
+            case ReadOutcome.Found(var offsets, var records, var _) -> {
                 if (records.bytes() == 0) {
-                    next = Math.max(next, position.end());
-                    end("");
+                    next = Math.max(next, offsets.end());
+                    complete("");
                     return;
                 }
-                boolean enough = take(MemoryRecords.readableRecords(records.copy()));
-                pieces++;
-                if (enough || pieces == MOST_PIECES || next >= position.end()) {
-                    end("");
+                boolean enough = collect(MemoryRecords.readableRecords(records.copy()));
+                reads++;
+                if (enough || reads == MAX_READS || next >= offsets.end()) {
+                    complete("");
                 } else {
-                    goOn();
+                    readNext();
                 }
             }
-            case ReadOutcome.OutOfRange(var position) ->
-                    end(
+            case ReadOutcome.OutOfRange(var offsets) ->
+                    complete(
                             "the partition has offsets from %d to %d"
-                                    .formatted(position.start(), position.end()));
-            case ReadOutcome.NoPartition() -> end("there is no such partition");
-            case ReadOutcome.NotLeader() -> end("another node leads the partition");
-            case ReadOutcome.Damaged(String message) -> end(message);
+                                    .formatted(offsets.start(), offsets.end()));
+            case ReadOutcome.NoPartition() -> complete("there is no such partition");
+            case ReadOutcome.NotLeader() -> complete("another node leads the partition");
+            case ReadOutcome.Corrupt(String message) -> complete(message);
         }
     }
 
-    private void end(String problem) {
-        answer.complete(new Result(found, next, problem));
+    private void complete(String error) {
+        result.complete(new Result(found, next, error));
     }
 
     /// @return whether there are as many as were asked for
-    private boolean take(MemoryRecords records) {
+    private boolean collect(MemoryRecords records) {
         for (RecordBatch batch : records.batches()) {
             if (!batch.isControlBatch()) {
                 try (CloseableIterator<Record> each =
@@ -128,9 +128,9 @@ public final class RecordSearcher {
                                 BatchRules.MAX_DECOMPRESSED_RECORD_BYTES)) {
                     while (each.hasNext()) {
                         Record record = each.next();
-                        if (isWanted(record)) {
-                            found.add(seen(record));
-                            if (found.size() == asked.most()) {
+                        if (matches(record)) {
+                            found.add(preview(record));
+                            if (found.size() == request.maxRecords()) {
                                 next = record.offset() + 1;
                                 return true;
                             }
@@ -143,42 +143,42 @@ public final class RecordSearcher {
         return false;
     }
 
-    private boolean isWanted(Record record) {
-        boolean isInTime =
+    private boolean matches(Record record) {
+        boolean isInRange =
                 record.offset() >= next
-                        && (asked.sinceMs() < 0 || record.timestamp() >= asked.sinceMs());
-        return isInTime
-                && (asked.key() == null
-                        || (record.hasKey() && record.key().equals(ByteBuffer.wrap(asked.key()))));
+                        && (request.sinceMs() < 0 || record.timestamp() >= request.sinceMs());
+        return isInRange
+                && (request.key() == null
+                        || (record.hasKey() && record.key().equals(ByteBuffer.wrap(request.key()))));
     }
 
-    private Seen seen(Record record) {
+    private RecordPreview preview(Record record) {
         List<Header> headers =
                 Arrays.stream(record.headers())
-                        .limit(MOST_HEADERS)
+                        .limit(MAX_HEADERS)
                         .map(
                                 header ->
                                         new Header(
                                                 header.key(),
                                                 header.value() == null
                                                         ? null
-                                                        : first(ByteBuffer.wrap(header.value()))))
+                                                        : truncate(ByteBuffer.wrap(header.value()))))
                         .toList();
-        return new Seen(
+        return new RecordPreview(
                 record.offset(),
                 record.timestamp(),
-                record.hasKey() ? first(record.key()) : null,
-                record.hasValue() ? first(record.value()) : null,
+                record.hasKey() ? truncate(record.key()) : null,
+                record.hasValue() ? truncate(record.value()) : null,
                 Math.max(0, record.valueSize()),
                 headers);
     }
 
-    private byte[] first(@Nullable ByteBuffer bytes) {
+    private byte[] truncate(@Nullable ByteBuffer bytes) {
         if (bytes == null) {
             return new byte[0];
         }
-        byte[] first = new byte[Math.min(asked.mostBytes(), bytes.remaining())];
-        bytes.duplicate().get(first);
-        return first;
+        byte[] prefix = new byte[Math.min(request.maxFieldBytes(), bytes.remaining())];
+        bytes.duplicate().get(prefix);
+        return prefix;
     }
 }

@@ -1,10 +1,10 @@
 package io.mainstay.log.search;
 
 import io.mainstay.kernel.group.PayloadStore;
-import io.mainstay.log.api.Logs.TimedOffset;
+import io.mainstay.log.api.TopicStore.TimedOffset;
 import io.mainstay.log.batch.RecordCursor;
 import io.mainstay.log.command.BatchHeader;
-import io.mainstay.log.view.BatchPlace;
+import io.mainstay.log.view.BatchLocation;
 import io.mainstay.log.view.PartitionView;
 import io.mainstay.platform.Clock;
 
@@ -31,7 +31,7 @@ public final class TimestampSearch {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Supplier<@Nullable PartitionView> views;
-    private final PayloadStore bodies;
+    private final PayloadStore payloads;
     private final Executor worker;
     private final Clock clock;
     private final long startNanos;
@@ -50,9 +50,9 @@ public final class TimestampSearch {
     /// @param views the present state of the partition; `null` if it is gone
     /// @param worker may block
     public TimestampSearch(
-            Supplier<@Nullable PartitionView> views, PayloadStore bodies, Executor worker, Clock clock) {
+            Supplier<@Nullable PartitionView> views, PayloadStore payloads, Executor worker, Clock clock) {
         this.views = views;
-        this.bodies = bodies;
+        this.payloads = payloads;
         this.worker = worker;
         this.clock = clock;
         this.startNanos = clock.nanoTime();
@@ -68,7 +68,7 @@ public final class TimestampSearch {
     /// Finds the first record with the highest timestamp.
     public CompletableFuture<Optional<TimedOffset>> highest() {
         return CompletableFuture.supplyAsync(this::highestIndexed, worker)
-                .thenCompose(ms -> new TimestampSearch(views, bodies, worker, clock).first(ms))
+                .thenCompose(ms -> new TimestampSearch(views, payloads, worker, clock).first(ms))
                 .thenCompose(
                         found -> {
                             if (found.isPresent()) {
@@ -81,8 +81,8 @@ public final class TimestampSearch {
 
     private long highestIndexed() {
         PartitionView view = views.get();
-        BatchPlace newest = view == null ? null : view.newest();
-        return newest == null ? 0 : Math.max(0, newest.newestMs());
+        BatchLocation newest = view == null ? null : view.batchWithMaxTimestamp();
+        return newest == null ? 0 : Math.max(0, newest.maxTimestampMs());
     }
 
     private void step() {
@@ -92,14 +92,14 @@ public final class TimestampSearch {
         }
         PartitionView view = views.get();
         try {
-            BatchPlace place = view == null ? null : view.since(minTimestamp, minOffset);
+            BatchLocation location = view == null ? null : view.firstBatchSince(minTimestamp, minOffset);
             if (view == null
-                    || place == null
-                    || scan(view, place, bodies.read(place.address(), place.bytes()))) {
+                    || location == null
+                    || scan(view, location, payloads.read(location.address(), location.bytes()))) {
                 result.complete(Optional.ofNullable(best));
                 return;
             }
-            minOffset = place.lastOffset() + 1;
+            minOffset = location.lastOffset() + 1;
         } catch (IOException | RuntimeException e) {
             if (!wasCleaned(view)) {
                 result.completeExceptionally(e);
@@ -119,23 +119,23 @@ public final class TimestampSearch {
     }
 
     /// @return whether the search is finished
-    private boolean scan(PartitionView view, BatchPlace place, ByteBuffer batch) {
+    private boolean scan(PartitionView view, BatchLocation location, ByteBuffer batch) {
         BatchHeader header = BatchHeader.read(batch);
-        boolean appendTime = (header.attributes() & BatchHeader.TIME_OF_APPEND) != 0;
+        boolean appendTime = (header.attributes() & BatchHeader.LOG_APPEND_TIME) != 0;
         int count = batch.getInt(batch.position() + BatchHeader.COUNT_AT);
         try (RecordCursor cursor = new RecordCursor(batch, Integer.MAX_VALUE)) {
             for (int i = 0; i < count; i++) {
                 cursor.readHead();
                 cursor.skipBody();
-                long offset = place.baseOffset() + cursor.offsetDelta();
-                if (offer(view, offset, appendTime ? header.newestMs() : cursor.timestamp())) {
+                long offset = location.baseOffset() + cursor.offsetDelta();
+                if (offer(view, offset, appendTime ? header.maxTimestampMs() : cursor.timestamp())) {
                     return true;
                 }
             }
             return false;
         } catch (IOException | RuntimeException e) {
             // Releases up to 0.2.0 stored unreadable batches. Its first offset skips no record.
-            return offer(view, Math.max(view.start(), place.baseOffset()), place.newestMs());
+            return offer(view, Math.max(view.start(), location.baseOffset()), location.maxTimestampMs());
         }
     }
 

@@ -3,9 +3,9 @@ package io.mainstay.log.service;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.log.api.Acl;
+import io.mainstay.log.api.KafkaAcl;
 import io.mainstay.log.api.AclStore;
-import io.mainstay.log.api.Acls;
+import io.mainstay.log.api.AclSet;
 import io.mainstay.log.command.AclCommand;
 import io.mainstay.log.state.AclsMachine;
 
@@ -24,22 +24,22 @@ final class AclService implements AclStore {
     AclService(RaftGroup meta, AclsMachine machine) {
         this.machine = machine;
         this.changes =
-                new CommandBatcher<>(meta, MachineId.ACLS, MAX_PENDING_BYTES, new Sentence());
+                new CommandBatcher<>(meta, MachineId.ACLS, MAX_PENDING_BYTES, new ErrorMessageMapper());
     }
 
     @Override
-    public Acls present() {
+    public AclSet current() {
         return machine.view();
     }
 
     @Override
-    public CompletableFuture<String> change(Collection<Acl> added, Collection<Acl> removed) {
-        CompletableFuture<String> answer = new CompletableFuture<>();
+    public CompletableFuture<String> change(Collection<KafkaAcl> added, Collection<KafkaAcl> removed) {
+        CompletableFuture<String> result = new CompletableFuture<>();
         changes.submit(
                 AclCommand.LEVEL,
                 new AclCommand(List.copyOf(added), List.copyOf(removed)).encode(),
                 !removed.isEmpty(),
-                answer::complete);
-        return answer;
+                result::complete);
+        return result;
     }
 }

@@ -4,7 +4,7 @@ import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.log.api.GroupSetting;
-import io.mainstay.log.api.GroupSettings;
+import io.mainstay.log.api.GroupSettingStore;
 import io.mainstay.log.command.GroupSettingCommand;
 import io.mainstay.log.state.GroupSettingsMachine;
 
@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /// [GroupSettings] over `meta`.
-final class GroupSettingService implements GroupSettings {
+final class GroupSettingService implements GroupSettingStore {
 
     private static final long MAX_PENDING_BYTES = 4L << 20;
 
@@ -26,26 +26,26 @@ final class GroupSettingService implements GroupSettings {
         this.machine = machine;
         this.changes =
                 new CommandBatcher<>(
-                        meta, MachineId.GROUP_SETTINGS, MAX_PENDING_BYTES, new Sentence());
+                        meta, MachineId.GROUP_SETTINGS, MAX_PENDING_BYTES, new ErrorMessageMapper());
     }
 
     @Override
-    public Map<String, String> of(String group) {
-        return machine.of(group);
+    public Map<String, String> overrides(String group) {
+        return machine.overrides(group);
     }
 
     @Override
-    public CompletableFuture<String> change(String group, Map<String, @Nullable String> wishes) {
-        String wrong = GroupSetting.wrong(wishes);
-        if (wrong != null) {
-            return CompletableFuture.completedFuture(wrong);
+    public CompletableFuture<String> change(String group, Map<String, @Nullable String> updates) {
+        String error = GroupSetting.validate(updates);
+        if (error != null) {
+            return CompletableFuture.completedFuture(error);
         }
-        CompletableFuture<String> answer = new CompletableFuture<>();
+        CompletableFuture<String> result = new CompletableFuture<>();
         changes.submit(
                 GroupSettingCommand.LEVEL,
-                new GroupSettingCommand(group, new TreeMap<>(wishes)).encode(),
+                new GroupSettingCommand(group, new TreeMap<>(updates)).encode(),
                 false,
-                answer::complete);
-        return answer;
+                result::complete);
+        return result;
     }
 }

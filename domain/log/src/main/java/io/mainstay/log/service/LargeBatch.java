@@ -4,7 +4,7 @@ import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.journal.UncheckedRange;
 import io.mainstay.log.api.StoredRecords;
 import io.mainstay.log.command.BatchHeader;
-import io.mainstay.log.view.BatchPlace;
+import io.mainstay.log.view.BatchLocation;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,28 +24,28 @@ import java.util.zip.CRC32C;
 /// and its connection must be closed: not every client verifies checksums.
 final class LargeBatch implements StoredRecords {
 
-    private final BatchPlace place;
+    private final BatchLocation location;
     private final int leaderEpoch;
-    private final PayloadStore bodies;
+    private final PayloadStore payloads;
     private final List<Piece> pieces = new ArrayList<>();
 
-    private LargeBatch(BatchPlace place, int leaderEpoch, PayloadStore bodies) {
-        this.place = place;
+    private LargeBatch(BatchLocation location, int leaderEpoch, PayloadStore payloads) {
+        this.location = location;
         this.leaderEpoch = leaderEpoch;
-        this.bodies = bodies;
+        this.payloads = payloads;
     }
 
     /// May block.
     ///
     /// @param scratch has room for a chunk
     /// @throws IOException if neither this node nor another replica has the batch intact
-    static LargeBatch read(BatchPlace place, int leaderEpoch, PayloadStore bodies, ByteBuffer scratch)
+    static LargeBatch read(BatchLocation location, int leaderEpoch, PayloadStore payloads, ByteBuffer scratch)
             throws IOException {
-        LargeBatch batch = new LargeBatch(place, leaderEpoch, bodies);
+        LargeBatch batch = new LargeBatch(location, leaderEpoch, payloads);
         if (!batch.verify(scratch, false) && !batch.verify(scratch, true)) {
             throw new IOException(
                     "the batch at offset %d does not match its checksum"
-                            .formatted(place.baseOffset()));
+                            .formatted(location.baseOffset()));
         }
         return batch;
     }
@@ -56,18 +56,18 @@ final class LargeBatch implements StoredRecords {
         pieces.clear();
         CRC32C whole = new CRC32C();
         int expected = 0;
-        for (PayloadStore.Chunk chunk : bodies.chunks(place.address(), place.bytes())) {
+        for (PayloadStore.Chunk chunk : payloads.chunks(location.address(), location.bytes())) {
             ByteBuffer bytes = scratch.slice(0, chunk.bytes());
             boolean onDisk = copyFromDisk(chunk, bytes);
             if (!onDisk || repairing) {
-                ByteBuffer checked = bodies.read(chunk.address(), chunk.bytes()).slice();
+                ByteBuffer checked = payloads.read(chunk.address(), chunk.bytes()).slice();
                 onDisk &= checked.equals(bytes);
                 bytes = checked;
             }
             ByteBuffer covered = bytes.duplicate();
             if (pieces.isEmpty()) {
                 if (bytes.getInt(BatchHeader.LENGTH_AT)
-                                != place.bytes() - BatchHeader.BEFORE_LENGTH_BYTES
+                                != location.bytes() - BatchHeader.BEFORE_LENGTH_BYTES
                         || bytes.get(BatchHeader.MAGIC_AT) != BatchHeader.MAGIC) {
                     return false;
                 }
@@ -81,7 +81,7 @@ final class LargeBatch implements StoredRecords {
     }
 
     private boolean copyFromDisk(PayloadStore.Chunk chunk, ByteBuffer target) {
-        UncheckedRange stored = bodies.unchecked(chunk.address(), chunk.bytes());
+        UncheckedRange stored = payloads.unchecked(chunk.address(), chunk.bytes());
         return stored != null && stored.copyTo(target.duplicate());
     }
 
@@ -93,12 +93,12 @@ final class LargeBatch implements StoredRecords {
 
     @Override
     public int bytes() {
-        return place.bytes();
+        return location.bytes();
     }
 
     @Override
-    public long next() {
-        return place.lastOffset() + 1;
+    public long nextOffset() {
+        return location.lastOffset() + 1;
     }
 
     @Override
@@ -113,7 +113,7 @@ final class LargeBatch implements StoredRecords {
 
     @Override
     public ByteBuffer copy() {
-        ByteBuffer all = ByteBuffer.allocate(place.bytes());
+        ByteBuffer all = ByteBuffer.allocate(location.bytes());
         pieces.forEach(piece -> piece.copyTo(all));
         return all.flip();
     }
@@ -138,17 +138,17 @@ final class LargeBatch implements StoredRecords {
 
         @Override
         public void copyTo(ByteBuffer target) {
-            ByteBuffer its = target.slice(target.position(), chunk.bytes());
+            ByteBuffer slice = target.slice(target.position(), chunk.bytes());
             if (held != null) {
-                its.duplicate().put(held.duplicate());
-            } else if (!copyFromDisk(chunk, its) || crc(its) != crc) {
+                slice.duplicate().put(held.duplicate());
+            } else if (!copyFromDisk(chunk, slice) || crc(slice) != crc) {
                 throw new UncheckedIOException(
                         new IOException(
                                 "the batch at offset %d was deleted or moved while it was read"
-                                        .formatted(place.baseOffset())));
+                                        .formatted(location.baseOffset())));
             }
-            if (chunk.address() == place.address()) {
-                its.putLong(0, place.baseOffset()).putInt(BatchHeader.LEADER_EPOCH_AT, leaderEpoch);
+            if (chunk.address() == location.address()) {
+                slice.putLong(0, location.baseOffset()).putInt(BatchHeader.LEADER_EPOCH_AT, leaderEpoch);
             }
             target.position(target.position() + chunk.bytes());
         }

@@ -56,13 +56,13 @@ final class MinInSyncGuard {
             write.accept(done);
             return;
         }
-        int present = inSync.getAsInt();
-        if (present < required) {
+        int inSyncCount = inSync.getAsInt();
+        if (inSyncCount < required) {
             done.accept(
-                    new AppendOutcome.Refused(
+                    new AppendOutcome.Rejected(
                             AppendOutcome.Reason.BUSY,
                             "Topic '%s' has %d in-sync replicas, below min.insync.replicas (%d)"
-                                    .formatted(topic.name(), present, required)));
+                                    .formatted(topic.name(), inSyncCount, required)));
             return;
         }
         write.accept(outcome -> onResult(outcome, required, inSync, done));
@@ -75,7 +75,7 @@ final class MinInSyncGuard {
                 || outcome instanceof AppendOutcome.Duplicate)) {
             done.accept(outcome);
         } else if (status.role() != RaftGroup.Role.LEADER) {
-            done.accept(inSync.getAsInt() >= required ? outcome : tooFew(required));
+            done.accept(inSync.getAsInt() >= required ? outcome : notEnoughReplicas(required));
         } else {
             synchronized (pending) {
                 pending.add(
@@ -108,7 +108,7 @@ final class MinInSyncGuard {
                 }
                 pending.removeFirst();
             }
-            first.done().accept(replicated ? first.outcome() : tooFew(first.replicas()));
+            first.done().accept(replicated ? first.outcome() : notEnoughReplicas(first.replicas()));
         }
     }
 
@@ -123,7 +123,7 @@ final class MinInSyncGuard {
         return 1 + followers >= write.replicas();
     }
 
-    private static AppendOutcome tooFew(int required) {
+    private static AppendOutcome notEnoughReplicas(int required) {
         return new AppendOutcome.Unknown(
                 "The batch is stored on a majority, but on fewer replicas than min.insync.replicas (%d)"
                         .formatted(required));

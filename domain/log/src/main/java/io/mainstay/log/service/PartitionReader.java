@@ -1,17 +1,17 @@
 package io.mainstay.log.service;
 
 import io.mainstay.kernel.group.PayloadStore;
-import io.mainstay.log.api.LogPosition;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.ReadOutcome;
 import io.mainstay.log.api.ReadOutcome.AbortedTransaction;
-import io.mainstay.log.api.ReadOutcome.Damaged;
+import io.mainstay.log.api.ReadOutcome.Corrupt;
 import io.mainstay.log.api.ReadOutcome.Found;
 import io.mainstay.log.api.ReadOutcome.NoPartition;
 import io.mainstay.log.api.ReadOutcome.OutOfRange;
 import io.mainstay.log.api.StoredRecords;
 import io.mainstay.log.rules.BatchRules;
-import io.mainstay.log.view.BatchPlace;
+import io.mainstay.log.view.BatchLocation;
 import io.mainstay.log.view.PartitionView;
 import io.mainstay.platform.WorkerPool;
 
@@ -33,159 +33,159 @@ final class PartitionReader {
     /// One thread each. The partitions of a raft group have the same one: what a read of the disk brought beyond what was wanted is at hand there for the next.
     private final List<WorkerPool> workers;
 
-    private final ReadFailures failures;
+    private final ReadFailureLogger failures;
 
-    PartitionReader(List<WorkerPool> workers, ReadFailures failures) {
+    PartitionReader(List<WorkerPool> workers, ReadFailureLogger failures) {
         this.workers = workers;
         this.failures = failures;
     }
 
-    private void readFar(
-            LogGroup group,
+    private void readAsync(
+            PartitionRaftGroup group,
             PartitionView view,
             Consumer<Exception> failed,
             Consumer<ReadOutcome> done,
-            Reading reading) {
+            DiskRead diskRead) {
         workers.get(group.group().id() % workers.size())
-                .submit(() -> done.accept(far(group, view, failed, reading)));
+                .submit(() -> done.accept(readWithRetry(group, view, failed, diskRead)));
     }
 
-    static LogPosition position(PartitionView view, int leaderEpoch) {
-        return new LogPosition(
+    static PartitionOffsets offsetsOf(PartitionView view, int leaderEpoch) {
+        return new PartitionOffsets(
                 view.start(), view.end(), view.stableEnd(), leaderEpoch, view.bytes());
     }
 
     /// See [Logs#read].
-    void read(LogGroup group, Logs.Read read, Consumer<ReadOutcome> done) {
+    void read(PartitionRaftGroup group, TopicStore.ReadRequest read, Consumer<ReadOutcome> done) {
         long offset = read.offset();
         int maxBytes = read.maxBytes();
         boolean committedOnly = read.committedOnly();
-        PartitionView view = group.machine().partition(read.topic().partition(read.partition()));
+        PartitionView view = group.machine().partition(read.topic().partitionId(read.partition()));
         if (view == null) {
             done.accept(new NoPartition());
             return;
         }
-        LogPosition position = position(view, group.leaderEpoch());
+        PartitionOffsets offsets = offsetsOf(view, group.leaderEpoch());
         if (offset < view.start() || offset > view.end()) {
-            done.accept(new OutOfRange(position));
+            done.accept(new OutOfRange(offsets));
             return;
         }
         long end = committedOnly ? view.stableEnd() : view.end();
         if (offset >= end) {
-            done.accept(new Found(position, StoredRecords.NONE, List.of()));
+            done.accept(new Found(offsets, StoredRecords.NONE, List.of()));
             return;
         }
-        PayloadStore bodies = group.group().payloads();
-        if (view.isNear(offset)) {
-            List<BatchPlace> places = sameKind(view.batches(offset, end, maxBytes));
-            List<ByteBuffer> near = near(bodies, places);
-            if (!near.isEmpty()) {
-                StoredRecords records = StoredBatches.of(view, places, near);
-                done.accept(found(view, position, offset, records, committedOnly));
+        PayloadStore payloads = group.group().payloads();
+        if (view.isIndexedInHeap(offset)) {
+            List<BatchLocation> locations = splitAtLargeBatch(view.batches(offset, end, maxBytes));
+            List<ByteBuffer> cached = cachedPrefix(payloads, locations);
+            if (!cached.isEmpty()) {
+                StoredRecords records = StoredBatches.of(view, locations, cached);
+                done.accept(found(view, offsets, offset, records, committedOnly));
                 return;
             }
         }
-        readFar(
+        readAsync(
                 group,
                 view,
-                why -> failures.failed(read.topic(), read.partition(), why),
+                cause -> failures.onFailure(read.topic(), read.partition(), cause),
                 done,
-                seen -> {
-                    List<BatchPlace> places = sameKind(seen.batches(offset, end, maxBytes));
+                snapshot -> {
+                    List<BatchLocation> locations = splitAtLargeBatch(snapshot.batches(offset, end, maxBytes));
                     StoredRecords records =
-                            read.forClient() && !isLarge(places)
-                                    ? LateBatches.read(seen, places, bodies, SCRATCH.get())
-                                    : all(seen, places, bodies);
-                    return found(seen, position, offset, records, committedOnly);
+                            read.forClient() && !isLarge(locations)
+                                    ? LazyBatches.read(snapshot, locations, payloads, SCRATCH.get())
+                                    : readEagerly(snapshot, locations, payloads);
+                    return found(snapshot, offsets, offset, records, committedOnly);
                 });
     }
 
-    private interface Reading {
-        ReadOutcome read(PartitionView seen) throws IOException;
+    private interface DiskRead {
+        ReadOutcome read(PartitionView snapshot) throws IOException;
     }
 
     /// Records may go while they are read, and nothing is damaged: then the offset is out of range, or compaction has written them anew, and they are there.
-    private static ReadOutcome far(
-            LogGroup group, PartitionView view, Consumer<Exception> failed, Reading reading) {
-        PartitionView seen = view;
+    private static ReadOutcome readWithRetry(
+            PartitionRaftGroup group, PartitionView view, Consumer<Exception> failed, DiskRead diskRead) {
+        PartitionView snapshot = view;
         while (true) {
             try {
-                return reading.read(seen);
+                return diskRead.read(snapshot);
             } catch (IOException | RuntimeException e) {
-                PartitionView now = group.machine().partition(view.id());
-                if (now == null) {
+                PartitionView current = group.machine().partition(view.id());
+                if (current == null) {
                     return new NoPartition();
                 }
-                if (now.start() != seen.start()) {
-                    return new OutOfRange(position(now, group.leaderEpoch()));
+                if (current.start() != snapshot.start()) {
+                    return new OutOfRange(offsetsOf(current, group.leaderEpoch()));
                 }
-                if (now.compaction().end() == seen.compaction().end()) {
+                if (current.compaction().end() == snapshot.compaction().end()) {
                     failed.accept(e);
-                    return new Damaged(String.valueOf(e.getMessage()));
+                    return new Corrupt(String.valueOf(e.getMessage()));
                 }
-                seen = now;
+                snapshot = current;
             }
         }
     }
 
     private static ReadOutcome found(
             PartitionView view,
-            LogPosition position,
+            PartitionOffsets offsets,
             long offset,
             StoredRecords records,
             boolean committedOnly) {
         List<AbortedTransaction> aborted = List.of();
         if (committedOnly && records.bytes() > 0 && !view.aborted().isEmpty()) {
             aborted =
-                    view.abortedBetween(offset, records.next()).stream()
-                            .map(one -> new AbortedTransaction(one.producerId(), one.firstOffset()))
+                    view.abortedBetween(offset, records.nextOffset()).stream()
+                            .map(transaction -> new AbortedTransaction(transaction.producerId(), transaction.firstOffset()))
                             .toList();
         }
-        return new Found(position, records, aborted);
+        return new Found(offsets, records, aborted);
     }
 
     /// A large batch is read by itself: the first batch if it is large, else those before the first
     /// large one.
-    private static List<BatchPlace> sameKind(List<BatchPlace> places) {
-        for (int i = 0; i < places.size(); i++) {
-            if (places.get(i).bytes() > BatchRules.MAX_SMALL_BYTES) {
-                return places.subList(0, Math.max(1, i));
+    private static List<BatchLocation> splitAtLargeBatch(List<BatchLocation> locations) {
+        for (int i = 0; i < locations.size(); i++) {
+            if (locations.get(i).bytes() > BatchRules.MAX_SMALL_BYTES) {
+                return locations.subList(0, Math.max(1, i));
             }
         }
-        return places;
+        return locations;
     }
 
-    private static boolean isLarge(List<BatchPlace> places) {
-        return !places.isEmpty() && places.getFirst().bytes() > BatchRules.MAX_SMALL_BYTES;
+    private static boolean isLarge(List<BatchLocation> locations) {
+        return !locations.isEmpty() && locations.getFirst().bytes() > BatchRules.MAX_SMALL_BYTES;
     }
 
     /// Those from the first on that are in memory.
-    private static List<ByteBuffer> near(PayloadStore bodies, List<BatchPlace> places) {
-        List<ByteBuffer> found = new ArrayList<>(places.size());
-        for (BatchPlace place : places) {
-            @Nullable ByteBuffer body = bodies.cached(place.address(), place.bytes());
-            if (body == null) {
+    private static List<ByteBuffer> cachedPrefix(PayloadStore payloads, List<BatchLocation> locations) {
+        List<ByteBuffer> found = new ArrayList<>(locations.size());
+        for (BatchLocation location : locations) {
+            @Nullable ByteBuffer payload = payloads.cached(location.address(), location.bytes());
+            if (payload == null) {
                 break;
             }
-            found.add(body);
+            found.add(payload);
         }
         return found;
     }
 
-    private static StoredRecords all(PartitionView view, List<BatchPlace> places, PayloadStore bodies)
+    private static StoredRecords readEagerly(PartitionView view, List<BatchLocation> locations, PayloadStore payloads)
             throws IOException {
-        if (places.isEmpty()) {
+        if (locations.isEmpty()) {
             // Compaction left nothing there.
             return StoredRecords.NONE;
         }
-        if (isLarge(places)) {
-            BatchPlace place = places.getFirst();
-            return LargeBatch.read(place, view.epochOf(place.baseOffset()), bodies, SCRATCH.get());
+        if (isLarge(locations)) {
+            BatchLocation location = locations.getFirst();
+            return LargeBatch.read(location, view.epochOf(location.baseOffset()), payloads, SCRATCH.get());
         }
-        List<ByteBuffer> found = new ArrayList<>(places.size());
-        for (BatchPlace place : places) {
-            found.add(bodies.read(place.address(), place.bytes()));
+        List<ByteBuffer> found = new ArrayList<>(locations.size());
+        for (BatchLocation location : locations) {
+            found.add(payloads.read(location.address(), location.bytes()));
         }
-        return StoredBatches.of(view, places, found);
+        return StoredBatches.of(view, locations, found);
     }
 }

@@ -3,8 +3,8 @@ package io.mainstay.log.service;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.question.RpcMethod;
-import io.mainstay.log.api.Replication.Quorum;
-import io.mainstay.log.api.Replication.Replica;
+import io.mainstay.log.api.ReplicationStatus.Quorum;
+import io.mainstay.log.api.ReplicationStatus.Replica;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.log.api.QuotaStore;
-import io.mainstay.log.api.Quotas;
+import io.mainstay.log.api.QuotaSet;
 import io.mainstay.log.command.QuotaCommand;
 import io.mainstay.log.state.QuotasMachine;
 
@@ -22,22 +22,22 @@ final class QuotaService implements QuotaStore {
     QuotaService(RaftGroup meta, QuotasMachine machine) {
         this.machine = machine;
         this.changes =
-                new CommandBatcher<>(meta, MachineId.QUOTAS, MAX_PENDING_BYTES, new Sentence());
+                new CommandBatcher<>(meta, MachineId.QUOTAS, MAX_PENDING_BYTES, new ErrorMessageMapper());
     }
 
     @Override
-    public Quotas present() {
+    public QuotaSet current() {
         return machine.view();
     }
 
     @Override
-    public CompletableFuture<String> change(List<Change> wishes) {
-        CompletableFuture<String> answer = new CompletableFuture<>();
+    public CompletableFuture<String> change(List<Change> updates) {
+        CompletableFuture<String> result = new CompletableFuture<>();
         changes.submit(
                 QuotaCommand.LEVEL,
-                new QuotaCommand(List.copyOf(wishes)).encode(),
-                wishes.stream().allMatch(wish -> wish.value() == null),
-                answer::complete);
-        return answer;
+                new QuotaCommand(List.copyOf(updates)).encode(),
+                updates.stream().allMatch(update -> update.value() == null),
+                result::complete);
+        return result;
     }
 }

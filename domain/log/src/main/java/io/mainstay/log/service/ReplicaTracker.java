@@ -7,7 +7,7 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.ReplicaProgress;
 import io.mainstay.kernel.question.RpcMethod;
 import io.mainstay.kernel.question.PeerRpc;
-import io.mainstay.log.api.Replication;
+import io.mainstay.log.api.ReplicationStatus;
 import io.mainstay.log.api.TopicView;
 
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ import java.util.function.IntPredicate;
 /// Only a leader knows how far its followers are, so [#poll] requests a report from the leaders of
 /// the other groups. Without a report (a new leader, or one of release 0.2.0) every reachable
 /// replica counts as in sync. Thread-safe.
-final class ReplicaTracker implements Replication {
+final class ReplicaTracker implements ReplicationStatus {
 
     /// Returns the groups that the node leads, by group id.
     static final RpcMethod<Boolean, Map<Integer, Quorum>> REPORT =
@@ -40,31 +40,31 @@ final class ReplicaTracker implements Replication {
     private final int self;
     private final RaftGroup meta;
     private final Map<Integer, RaftGroup> groups = new TreeMap<>();
-    private final OtherLogNodes others;
-    private final @Nullable PeerRpc questions;
+    private final BrokerDirectory brokers;
+    private final @Nullable PeerRpc rpc;
 
     /// The latest report of each node.
     private final Map<Integer, Map<Integer, Quorum>> reports = new ConcurrentHashMap<>();
 
-    ReplicaTracker(RaftGroups hosted, OtherLogNodes others, @Nullable PeerRpc questions) {
+    ReplicaTracker(RaftGroups hosted, BrokerDirectory brokers, @Nullable PeerRpc rpc) {
         this.self = hosted.nodeId();
         this.meta = hosted.meta();
-        this.others = others;
-        this.questions = questions;
+        this.brokers = brokers;
+        this.rpc = rpc;
         groups.put(meta.id(), meta);
         hosted.hosted(GroupKind.QUEUES).forEach(group -> groups.put(group.id(), group));
     }
 
     /// Starts to respond to the requests of other nodes.
     void serve() {
-        if (questions != null) {
-            questions.serve(REPORT, (_, _, done) -> done.accept(report()));
+        if (rpc != null) {
+            rpc.serve(REPORT, (_, _, done) -> done.accept(report()));
         }
     }
 
     /// Requests a report from each other node that leads one of the groups.
     void poll() {
-        if (questions == null) {
+        if (rpc == null) {
             return;
         }
         Set<Integer> leaders = new TreeSet<>();
@@ -72,7 +72,7 @@ final class ReplicaTracker implements Replication {
         leaders.removeIf(node -> node < 0 || node == self || !isReachable(node));
         reports.keySet().retainAll(leaders);
         for (int node : leaders) {
-            questions.call(
+            rpc.call(
                     node, REPORT, true, report -> report.ifPresent(r -> reports.put(node, r)));
         }
     }
@@ -91,14 +91,14 @@ final class ReplicaTracker implements Replication {
     private Quorum ledQuorum(RaftGroup group, GroupStatus status) {
         List<Replica> replicas = new ArrayList<>();
         replicas.add(new Replica(self, true, status.endOffset(), 0, 0));
-        for (ReplicaProgress one : group.followers()) {
+        for (ReplicaProgress follower : group.followers()) {
             replicas.add(
                     new Replica(
-                            one.node(),
-                            one.voter(),
-                            one.endOffset(),
-                            one.sinceFetchMs(),
-                            one.lagMs()));
+                            follower.node(),
+                            follower.voter(),
+                            follower.endOffset(),
+                            follower.sinceFetchMs(),
+                            follower.lagMs()));
         }
         return new Quorum(self, status.term(), status.highWatermark(), replicas);
     }
@@ -113,16 +113,16 @@ final class ReplicaTracker implements Replication {
 
     @Override
     public SortedSet<Integer> nodes() {
-        return others.members();
+        return brokers.nodeIds();
     }
 
     @Override
     public boolean isReachable(int node) {
-        return others.isReachable(node);
+        return brokers.isReachable(node);
     }
 
     private @Nullable RaftGroup groupOf(TopicView topic, int partition) {
-        return topic.has(partition) ? groups.get(topic.groups().get(partition)) : null;
+        return topic.hasPartition(partition) ? groups.get(topic.raftGroups().get(partition)) : null;
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.mainstay.log.service;
 
 import io.mainstay.log.api.StoredRecords;
 import io.mainstay.log.command.BatchHeader;
-import io.mainstay.log.view.BatchPlace;
+import io.mainstay.log.view.BatchLocation;
 import io.mainstay.log.view.PartitionView;
 
 import java.nio.ByteBuffer;
@@ -13,36 +13,36 @@ import java.util.List;
 ///
 /// @param bodies of the first places; there may be fewer than places
 record StoredBatches(
-        PartitionView partition, List<BatchPlace> places, List<ByteBuffer> bodies, int bytes)
+        PartitionView partition, List<BatchLocation> locations, List<ByteBuffer> payloads, int bytes)
         implements StoredRecords {
 
     static StoredBatches of(
-            PartitionView partition, List<BatchPlace> places, List<ByteBuffer> bodies) {
+            PartitionView partition, List<BatchLocation> locations, List<ByteBuffer> payloads) {
         int bytes = 0;
-        for (ByteBuffer body : bodies) {
-            bytes += body.remaining();
+        for (ByteBuffer payload : payloads) {
+            bytes += payload.remaining();
         }
-        return new StoredBatches(partition, places, bodies, bytes);
+        return new StoredBatches(partition, locations, payloads, bytes);
     }
 
     @Override
-    public long next() {
-        return places.get(bodies.size() - 1).lastOffset() + 1;
+    public long nextOffset() {
+        return locations.get(payloads.size() - 1).lastOffset() + 1;
     }
 
     @Override
     public List<ByteBuffer> parts() {
-        List<ByteBuffer> parts = new ArrayList<>(2 * bodies.size());
-        ByteBuffer heads = ByteBuffer.allocate(bodies.size() * BatchHeader.PATCHED_BYTES);
-        for (int i = 0; i < bodies.size(); i++) {
-            ByteBuffer body = bodies.get(i);
-            long offset = places.get(i).baseOffset();
-            int head = heads.position();
-            heads.putLong(offset)
-                    .putInt(body.getInt(body.position() + BatchHeader.LENGTH_AT))
+        List<ByteBuffer> parts = new ArrayList<>(2 * payloads.size());
+        ByteBuffer prefixes = ByteBuffer.allocate(payloads.size() * BatchHeader.PATCHED_BYTES);
+        for (int i = 0; i < payloads.size(); i++) {
+            ByteBuffer payload = payloads.get(i);
+            long offset = locations.get(i).baseOffset();
+            int prefixStart = prefixes.position();
+            prefixes.putLong(offset)
+                    .putInt(payload.getInt(payload.position() + BatchHeader.LENGTH_AT))
                     .putInt(partition.epochOf(offset));
-            parts.add(heads.slice(head, BatchHeader.PATCHED_BYTES));
-            ByteBuffer rest = body.duplicate();
+            parts.add(prefixes.slice(prefixStart, BatchHeader.PATCHED_BYTES));
+            ByteBuffer rest = payload.duplicate();
             parts.add(rest.position(rest.position() + BatchHeader.PATCHED_BYTES));
         }
         return parts;

@@ -7,14 +7,14 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.log.api.ArrivalMark;
-import io.mainstay.log.api.Replication;
+import io.mainstay.log.api.ReplicationStatus;
 import io.mainstay.log.api.TopicChange;
-import io.mainstay.log.api.TopicOutcome;
+import io.mainstay.log.api.TopicChangeOutcome;
 import io.mainstay.log.api.TopicSetting;
 import io.mainstay.log.api.TopicView;
-import io.mainstay.log.command.TopicCommand;
-import io.mainstay.log.command.TopicCommandCodec;
-import io.mainstay.log.coordinator.ConsumerGroups;
+import io.mainstay.log.command.TopicMetadataCommand;
+import io.mainstay.log.command.TopicMetadataCommandCodec;
+import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.log.coordinator.TransactionCoordinator;
 import io.mainstay.log.rules.TopicRules;
 import io.mainstay.log.state.TopicsMachine;
@@ -37,110 +37,110 @@ final class TopicChangeService {
     private final Platform platform;
     private final TopicsMachine topics;
     private final IntSupplier formatLevel;
-    private final PartitionKeeper keeper;
-    private final Replication replicas;
-    private final CommandBatcher<TopicOutcome> changes;
+    private final PartitionReconciler reconciler;
+    private final ReplicationStatus replicas;
+    private final CommandBatcher<TopicChangeOutcome> changes;
 
     TopicChangeService(
             Platform platform,
             RaftGroup meta,
             TopicsMachine topics,
             IntSupplier formatLevel,
-            PartitionKeeper keeper,
-            Replication replicas) {
+            PartitionReconciler reconciler,
+            ReplicationStatus replicas) {
         this.platform = platform;
         this.topics = topics;
         this.formatLevel = formatLevel;
-        this.keeper = keeper;
+        this.reconciler = reconciler;
         this.replicas = replicas;
         this.changes =
-                new CommandBatcher<>(meta, MachineId.TOPICS, MAX_PENDING_BYTES, new NoReply());
+                new CommandBatcher<>(meta, MachineId.TOPICS, MAX_PENDING_BYTES, new FailureMapper());
     }
 
-    CompletableFuture<TopicOutcome> check(TopicChange change) {
-        TopicOutcome refused = refusal(change);
+    CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change) {
+        TopicChangeOutcome rejected = validate(change);
         return CompletableFuture.completedFuture(
-                refused == null ? topics.tried(command(change)) : refused);
+                rejected == null ? topics.dryRun(command(change)) : rejected);
     }
 
     private boolean isLegacyCluster() {
         return formatLevel.getAsInt() < FormatLevel.V0_3;
     }
 
-    private @Nullable TopicOutcome refusal(TopicChange change) {
-        TopicOutcome internal = internalRefusal(change);
+    private @Nullable TopicChangeOutcome validate(TopicChange change) {
+        TopicChangeOutcome internal = validateInternalTopic(change);
         return internal != null
                 ? internal
-                : TopicRules.refusal(change, topics.view().topic(change.name()), isLegacyCluster());
+                : TopicRules.validate(change, topics.view().topic(change.name()), isLegacyCluster());
     }
 
     /// The partitions of the internal topics map groups and transactional ids to their state.
-    private static @Nullable TopicOutcome internalRefusal(TopicChange change) {
+    private static @Nullable TopicChangeOutcome validateInternalTopic(TopicChange change) {
         String name = change.name();
-        if (!name.equals(ConsumerGroups.TOPIC) && !name.equals(TransactionCoordinator.TOPIC)) {
+        if (!name.equals(ConsumerGroupCoordinator.TOPIC) && !name.equals(TransactionCoordinator.TOPIC)) {
             return null;
         }
         String maxBytes = TopicSetting.MAX_MESSAGE_BYTES.key();
         return switch (change) {
-            case TopicChange.Create create when create.partitions() == ConsumerGroups.PARTITIONS ->
+            case TopicChange.Create create when create.partitions() == ConsumerGroupCoordinator.PARTITIONS ->
                     null;
             case TopicChange.Configure configure ->
                     configure.settings().get(maxBytes) == null
                             ? null
-                            : new TopicOutcome.Refused(
-                                    TopicOutcome.Reason.BAD_SETTING,
+                            : new TopicChangeOutcome.Rejected(
+                                    TopicChangeOutcome.Reason.BAD_SETTING,
                                     "%s cannot be changed for the internal topic '%s'"
                                             .formatted(maxBytes, name));
             case TopicChange.Create _, TopicChange.Delete _, TopicChange.Grow _ ->
-                    new TopicOutcome.Refused(
-                            TopicOutcome.Reason.BAD_NAME,
+                    new TopicChangeOutcome.Rejected(
+                            TopicChangeOutcome.Reason.BAD_NAME,
                             "Topic '%s' is internal: it cannot be created, deleted or given more partitions"
                                     .formatted(name));
         };
     }
 
-    private TopicCommand command(TopicChange change) {
+    private TopicMetadataCommand command(TopicChange change) {
         TopicChange canonical = TopicRules.canonical(change);
         return isLegacyCluster()
-                ? new TopicCommand.LegacyChange(newId(), canonical)
-                : new TopicCommand.Change(newId(), canonical);
+                ? new TopicMetadataCommand.LegacyChange(newId(), canonical)
+                : new TopicMetadataCommand.Change(newId(), canonical);
     }
 
     /// Marks let retention free space, so they are written when the disk is full, too.
     void storeMarks(TopicView topic, Map<Integer, ArrivalMark> marks) {
         if (!isLegacyCluster()) {
-            TopicCommand command = new TopicCommand.MarkArrivals(topic.id(), topic.name(), marks);
+            TopicMetadataCommand command = new TopicMetadataCommand.MarkArrivals(topic.id(), topic.name(), marks);
             changes.submit(
-                    TopicCommandCodec.level(command),
-                    TopicCommandCodec.encode(command),
+                    TopicMetadataCommandCodec.level(command),
+                    TopicMetadataCommandCodec.encode(command),
                     true,
                     _ -> {});
         }
     }
 
-    CompletableFuture<TopicOutcome> change(TopicChange change) {
-        TopicOutcome refused = refusal(change);
-        if (refused != null) {
-            return CompletableFuture.completedFuture(refused);
+    CompletableFuture<TopicChangeOutcome> change(TopicChange change) {
+        TopicChangeOutcome rejected = validate(change);
+        if (rejected != null) {
+            return CompletableFuture.completedFuture(rejected);
         }
-        CompletableFuture<TopicOutcome> answer = new CompletableFuture<>();
-        TopicCommand command = command(change);
+        CompletableFuture<TopicChangeOutcome> result = new CompletableFuture<>();
+        TopicMetadataCommand command = command(change);
         changes.submit(
-                TopicCommandCodec.level(command),
-                TopicCommandCodec.encode(command),
+                TopicMetadataCommandCodec.level(command),
+                TopicMetadataCommandCodec.encode(command),
                 change instanceof TopicChange.Delete,
                 outcome -> {
-                    if (outcome instanceof TopicOutcome.Done(TopicView topic)
+                    if (outcome instanceof TopicChangeOutcome.Done(TopicView topic)
                             && !(change instanceof TopicChange.Delete)) {
-                        SettingWarnings.log(topic, replicas.replicas(topic, 0).size());
+                        TopicSettingWarnings.log(topic, replicas.replicas(topic, 0).size());
                     }
-                    answer.complete(outcome);
+                    result.complete(outcome);
                 });
-        return answer.thenCompose(
+        return result.thenCompose(
                 outcome ->
-                        outcome instanceof TopicOutcome.Done(TopicView topic)
+                        outcome instanceof TopicChangeOutcome.Done(TopicView topic)
                                         && !(change instanceof TopicChange.Delete)
-                                ? keeper.open(topic).thenApply(open -> outcome)
+                                ? reconciler.open(topic).thenApply(open -> outcome)
                                 : CompletableFuture.completedFuture(outcome));
     }
 
@@ -151,16 +151,16 @@ final class TopicChangeService {
         return new UUID(high, low);
     }
 
-    private static final class NoReply implements FailureReplyFactory<TopicOutcome> {
+    private static final class FailureMapper implements FailureReplyFactory<TopicChangeOutcome> {
 
         @Override
-        public TopicOutcome rejected(ProposalOutcome.Rejected refused) {
-            return new TopicOutcome.Refused(TopicOutcome.Reason.UNAVAILABLE, refused.message());
+        public TopicChangeOutcome rejected(ProposalOutcome.Rejected rejected) {
+            return new TopicChangeOutcome.Rejected(TopicChangeOutcome.Reason.UNAVAILABLE, rejected.message());
         }
 
         @Override
-        public TopicOutcome unknown(String message) {
-            return new TopicOutcome.Unknown(message);
+        public TopicChangeOutcome unknown(String message) {
+            return new TopicChangeOutcome.Unknown(message);
         }
     }
 }

@@ -4,4 +4,4 @@ package io.mainstay.log.share;
 ///
 /// @param deliveries how often it was given
 /// @param rejected by a member; otherwise it was given too often
-public record DeadRecord(long offset, int deliveries, boolean rejected) {}
+public record DeadRecord(long offset, int deliveryCount, boolean rejected) {}

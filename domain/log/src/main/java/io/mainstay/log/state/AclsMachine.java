@@ -3,23 +3,23 @@ package io.mainstay.log.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.log.api.Acl;
+import io.mainstay.log.api.KafkaAcl;
 import io.mainstay.log.api.AclStore;
-import io.mainstay.log.api.Acls;
+import io.mainstay.log.api.AclSet;
 import io.mainstay.log.command.AclCommand;
 
 import java.nio.ByteBuffer;
 import java.util.TreeSet;
 
 /// ACLs in `meta`. A reply is empty, or says why nothing was changed.
-public final class AclsMachine extends SmallMachine<AclCommand, String> {
+public final class AclsMachine extends SmallSnapshotMachine<AclCommand, String> {
 
-    private final TreeSet<Acl> acls = new TreeSet<>();
+    private final TreeSet<KafkaAcl> acls = new TreeSet<>();
     private boolean changed;
-    private volatile Acls view = Acls.NONE;
+    private volatile AclSet view = AclSet.NONE;
 
     /// After the last published command. Any thread.
-    public Acls view() {
+    public AclSet view() {
         return view;
     }
 
@@ -35,11 +35,11 @@ public final class AclsMachine extends SmallMachine<AclCommand, String> {
 
     @Override
     public Applied<String> apply(long offset, long timeMs, AclCommand command) {
-        TreeSet<Acl> next = new TreeSet<>(acls);
+        TreeSet<KafkaAcl> next = new TreeSet<>(acls);
         command.removed().forEach(next::remove);
         next.addAll(command.added());
-        if (next.size() > AclStore.MOST) {
-            return Applied.of("there may be %d ACLs at most".formatted(AclStore.MOST));
+        if (next.size() > AclStore.MAX_ACLS) {
+            return Applied.of("there may be %d ACLs at most".formatted(AclStore.MAX_ACLS));
         }
         acls.clear();
         acls.addAll(next);
@@ -51,7 +51,7 @@ public final class AclsMachine extends SmallMachine<AclCommand, String> {
     public void publish(long appliedOffset) {
         if (changed) {
             changed = false;
-            view = new Acls(acls);
+            view = new AclSet(acls);
         }
     }
 

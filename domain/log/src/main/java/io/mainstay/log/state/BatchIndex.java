@@ -5,7 +5,7 @@ import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.log.command.BatchHeader;
-import io.mainstay.log.view.BatchPlace;
+import io.mainstay.log.view.BatchLocation;
 import io.mainstay.log.view.IndexBlock;
 
 import org.jspecify.annotations.Nullable;
@@ -21,12 +21,12 @@ import java.util.zip.CRC32C;
 /// same heap however long it is. Apply thread only; what it shows never changes.
 final class BatchIndex {
 
-    private static final int FIRST_BATCHES = 4;
+    private static final int INITIAL_CAPACITY = 4;
 
     private static final IndexBlock[] NONE = {};
 
     /// Full blocks that stay in the heap.
-    private static final int NEAR_BLOCKS = 1;
+    private static final int HEAP_BLOCKS = 1;
 
     private final BlockStore store;
 
@@ -34,12 +34,12 @@ final class BatchIndex {
     private final List<IndexBlock> full = new ArrayList<>();
 
     /// The same for readers; a new one whenever they change.
-    private IndexBlock[] fullShown = NONE;
+    private IndexBlock[] fullPublished = NONE;
 
-    private long[] growing = new long[0];
+    private long[] tailLongs = new long[0];
     private int count;
-    private long growingBytes;
-    private long growingNewestMs = Long.MIN_VALUE;
+    private long tailBytes;
+    private long tailMaxTimestampMs = Long.MIN_VALUE;
 
     /// Of batches that are not cut off; the next one likewise.
     private long bytes;
@@ -62,72 +62,72 @@ final class BatchIndex {
     }
 
     /// @param newestMs of the batch, or when it came if its records have no time
-    void add(long baseOffset, BatchHeader header, long address, int batchBytes, long newestMs) {
-        if (count == IndexBlock.BATCHES) {
-            full.add(grown());
-            begin();
-            giveToStore();
-            fullShown = full.toArray(NONE);
+    void add(long baseOffset, BatchHeader header, long address, int batchBytes, long maxTimestampMs) {
+        if (count == IndexBlock.MAX_BATCHES) {
+            full.add(tailBlock());
+            resetTail();
+            offloadBlocks();
+            fullPublished = full.toArray(NONE);
         }
         put(
-                new BatchPlace(
+                new BatchLocation(
                         baseOffset,
                         baseOffset + header.lastOffsetDelta(),
                         address,
                         batchBytes,
-                        newestMs));
+                        maxTimestampMs));
         bytes += batchBytes;
         batches++;
         lowestAddress = Math.min(lowestAddress, address);
     }
 
-    private void begin() {
-        growing = new long[0];
+    private void resetTail() {
+        tailLongs = new long[0];
         count = 0;
-        growingBytes = 0;
-        growingNewestMs = Long.MIN_VALUE;
+        tailBytes = 0;
+        tailMaxTimestampMs = Long.MIN_VALUE;
     }
 
     /// Readers may hold the array: what they see of it is never written again.
-    private void put(BatchPlace place) {
-        int at = count * IndexBlock.LONGS;
-        if (at == growing.length) {
-            int room = Math.max(FIRST_BATCHES * IndexBlock.LONGS, 2 * at);
-            growing = Arrays.copyOf(growing, room);
+    private void put(BatchLocation location) {
+        int at = count * IndexBlock.LONGS_PER_BATCH;
+        if (at == tailLongs.length) {
+            int room = Math.max(INITIAL_CAPACITY * IndexBlock.LONGS_PER_BATCH, 2 * at);
+            tailLongs = Arrays.copyOf(tailLongs, room);
         }
-        growing[at] = place.baseOffset();
-        growing[at + 1] = place.address();
-        growing[at + 2] =
-                (long) place.bytes() << 32 | (int) (place.lastOffset() - place.baseOffset());
-        growing[at + 3] = place.newestMs();
+        tailLongs[at] = location.baseOffset();
+        tailLongs[at + 1] = location.address();
+        tailLongs[at + 2] =
+                (long) location.bytes() << 32 | (int) (location.lastOffset() - location.baseOffset());
+        tailLongs[at + 3] = location.maxTimestampMs();
         count++;
-        growingBytes += place.bytes();
-        growingNewestMs = Math.max(growingNewestMs, place.newestMs());
+        tailBytes += location.bytes();
+        tailMaxTimestampMs = Math.max(tailMaxTimestampMs, location.maxTimestampMs());
     }
 
-    private IndexBlock grown() {
+    private IndexBlock tailBlock() {
         return new IndexBlock(
-                growing[0],
-                IndexBlock.place(growing, count - 1).lastOffset() + 1,
-                growing[1],
-                growingNewestMs,
-                growingBytes,
-                count == IndexBlock.BATCHES ? crc(growing, count) : 0,
+                tailLongs[0],
+                IndexBlock.location(tailLongs, count - 1).lastOffset() + 1,
+                tailLongs[1],
+                tailMaxTimestampMs,
+                tailBytes,
+                count == IndexBlock.MAX_BATCHES ? crc(tailLongs, count) : 0,
                 count,
                 0,
-                growing);
+                tailLongs);
     }
 
     private static int crc(long[] longs, int count) {
         CRC32C crc = new CRC32C();
-        ByteBuffer all = ByteBuffer.allocate(count * IndexBlock.LONGS * Long.BYTES);
-        all.asLongBuffer().put(longs, 0, count * IndexBlock.LONGS);
+        ByteBuffer all = ByteBuffer.allocate(count * IndexBlock.LONGS_PER_BATCH * Long.BYTES);
+        all.asLongBuffer().put(longs, 0, count * IndexBlock.LONGS_PER_BATCH);
         crc.update(all);
         return (int) crc.getValue();
     }
 
-    private void giveToStore() {
-        for (int i = full.size() - 1 - NEAR_BLOCKS; i >= 0; i--) {
+    private void offloadBlocks() {
+        for (int i = full.size() - 1 - HEAP_BLOCKS; i >= 0; i--) {
             IndexBlock block = full.get(i);
             long[] longs = block.longs();
             if (longs == null) {
@@ -143,7 +143,7 @@ final class BatchIndex {
                             block.firstOffset(),
                             block.endOffset(),
                             block.firstAddress(),
-                            block.newestMs(),
+                            block.maxTimestampMs(),
                             block.bytes(),
                             block.crc(),
                             block.count(),
@@ -155,21 +155,21 @@ final class BatchIndex {
     /// Batches whose last record lies before `offset` go. A block that is needed in part stays whole, and so does what it says of itself.
     ///
     /// @param before the oldest offset until now
-    void cut(long before, long offset) {
+    void truncateBefore(long oldStart, long offset) {
         for (IndexBlock block : blocks()) {
             if (block.firstOffset() >= offset) {
                 break;
             }
-            if (block.firstOffset() >= before && block.endOffset() <= offset) {
+            if (block.firstOffset() >= oldStart && block.endOffset() <= offset) {
                 bytes -= block.bytes();
                 batches -= block.count();
                 continue;
             }
             long[] longs = block.read(store);
             for (int i = 0; i < block.count(); i++) {
-                BatchPlace place = IndexBlock.place(longs, i);
-                if (place.lastOffset() >= before && place.lastOffset() < offset) {
-                    bytes -= place.bytes();
+                BatchLocation location = IndexBlock.location(longs, i);
+                if (location.lastOffset() >= oldStart && location.lastOffset() < offset) {
+                    bytes -= location.bytes();
                     batches--;
                 }
             }
@@ -177,11 +177,11 @@ final class BatchIndex {
         while (!full.isEmpty() && full.getFirst().endOffset() <= offset) {
             drop(full.removeFirst());
         }
-        if (full.isEmpty() && count > 0 && grown().endOffset() <= offset) {
-            begin();
+        if (full.isEmpty() && count > 0 && tailBlock().endOffset() <= offset) {
+            resetTail();
         }
-        fullShown = full.toArray(NONE);
-        lowestAddress = lowestFrom(offset);
+        fullPublished = full.toArray(NONE);
+        lowestAddress = lowestAddressFrom(offset);
     }
 
     private void drop(IndexBlock block) {
@@ -196,18 +196,18 @@ final class BatchIndex {
 
     /// All full blocks, for readers.
     IndexBlock[] full() {
-        return fullShown;
+        return fullPublished;
     }
 
     /// The one that still grows.
     @Nullable IndexBlock tail() {
-        return count == 0 ? null : grown();
+        return count == 0 ? null : tailBlock();
     }
 
     private List<IndexBlock> blocks() {
         List<IndexBlock> all = new ArrayList<>(full);
         if (count > 0) {
-            all.add(grown());
+            all.add(tailBlock());
         }
         return all;
     }
@@ -218,17 +218,17 @@ final class BatchIndex {
     }
 
     /// Of the oldest batch that has a record from `start` on.
-    private long lowestFrom(long start) {
+    private long lowestAddressFrom(long start) {
         IndexBlock first = full.isEmpty() ? tail() : full.getFirst();
         if (first == null) {
             return Long.MAX_VALUE;
         }
         long[] longs = first.read(store);
-        return IndexBlock.place(longs, IndexBlock.find(longs, first.count(), start)).address();
+        return IndexBlock.location(longs, IndexBlock.find(longs, first.count(), start)).address();
     }
 
     /// See [io.mainstay.kernel.group.StateMachine#bodies].
-    void bodies(long start, long from, long to, PayloadSink sink) {
+    void forEachPayload(long start, long from, long to, PayloadSink sink) {
         List<IndexBlock> all = blocks();
         for (int b = 0; b < all.size() && all.get(b).firstAddress() < to; b++) {
             if (b + 1 < all.size() && all.get(b + 1).firstAddress() <= from) {
@@ -237,24 +237,24 @@ final class BatchIndex {
             IndexBlock block = all.get(b);
             long[] longs = block.read(store);
             for (int i = 0; i < block.count(); i++) {
-                BatchPlace place = IndexBlock.place(longs, i);
-                if (place.lastOffset() >= start
-                        && PayloadStore.mayReach(place.address(), place.bytes(), from)
-                        && place.address() < to) {
-                    sink.accept(place.address(), place.bytes());
+                BatchLocation location = IndexBlock.location(longs, i);
+                if (location.lastOffset() >= start
+                        && PayloadStore.mayReach(location.address(), location.bytes(), from)
+                        && location.address() < to) {
+                    sink.accept(location.address(), location.bytes());
                 }
             }
         }
     }
 
-    void handles(LongConsumer each) {
+    void forEachHandle(LongConsumer each) {
         full.stream().mapToLong(IndexBlock::handle).filter(handle -> handle != 0).forEach(each);
     }
 
     // --- snapshot ------------------------------------------------------------------------------
 
     /// @param named whether handles are written, which mean something to this member only; without them the same state has the same bytes everywhere
-    void write(Longs out, boolean named) {
+    void write(SnapshotLongWriter out, boolean withHandles) {
         out.put(bytes);
         out.put(batches);
         out.put(lowestAddress);
@@ -263,19 +263,19 @@ final class BatchIndex {
             out.put(block.firstOffset());
             out.put(block.endOffset());
             out.put(block.firstAddress());
-            out.put(block.newestMs());
+            out.put(block.maxTimestampMs());
             out.put(block.bytes());
             out.put(block.crc());
-            if (named) {
+            if (withHandles) {
                 out.put(block.handle());
                 long[] longs = block.longs();
                 if (longs != null) {
-                    out.put(longs, IndexBlock.BATCHES * IndexBlock.LONGS);
+                    out.put(longs, IndexBlock.MAX_BATCHES * IndexBlock.LONGS_PER_BATCH);
                 }
             }
         }
         out.put(count);
-        out.put(growing, count * IndexBlock.LONGS);
+        out.put(tailLongs, count * IndexBlock.LONGS_PER_BATCH);
     }
 
     void read(ByteBuffer in) {
@@ -290,21 +290,21 @@ final class BatchIndex {
             long sum = in.getLong();
             int crc = (int) in.getLong();
             long handle = in.getLong();
-            int count = IndexBlock.BATCHES;
+            int count = IndexBlock.MAX_BATCHES;
             long[] longs = handle == 0 ? longs(in, count) : null;
             full.add(new IndexBlock(first, end, address, newest, sum, crc, count, handle, longs));
         }
-        fullShown = full.toArray(NONE);
+        fullPublished = full.toArray(NONE);
         int last = (int) in.getLong();
-        Check.that(last >= 0 && last <= IndexBlock.BATCHES, "%d batches in a block", last);
+        Check.that(last >= 0 && last <= IndexBlock.MAX_BATCHES, "%d batches in a block", last);
         long[] longs = longs(in, last);
         for (int i = 0; i < last; i++) {
-            put(IndexBlock.place(longs, i));
+            put(IndexBlock.location(longs, i));
         }
     }
 
     private static long[] longs(ByteBuffer in, int batches) {
-        long[] longs = new long[batches * IndexBlock.LONGS];
+        long[] longs = new long[batches * IndexBlock.LONGS_PER_BATCH];
         in.asLongBuffer().get(longs);
         in.position(in.position() + longs.length * Long.BYTES);
         return longs;

@@ -3,7 +3,7 @@ package io.mainstay.log.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.log.api.GroupSettings;
+import io.mainstay.log.api.GroupSettingStore;
 import io.mainstay.log.command.GroupSettingCommand;
 
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /// Settings of consumer groups and share groups in `meta`. A reply is empty, or says why nothing was changed.
-public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand, String> {
+public final class GroupSettingsMachine extends SmallSnapshotMachine<GroupSettingCommand, String> {
 
     private final TreeMap<String, Map<String, String>> groups = new TreeMap<>();
     private final TreeMap<String, Map<String, String>> changed = new TreeMap<>();
@@ -24,14 +24,14 @@ public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand
     private @Nullable BiConsumer<String, Map<String, String>> listener;
 
     /// After the last published command. Any thread.
-    public Map<String, String> of(String group) {
+    public Map<String, String> overrides(String group) {
         return views.getOrDefault(group, Map.of());
     }
 
     /// Tells `told` of all groups with settings, and then of each that changes. Apply thread.
-    public void follow(BiConsumer<String, Map<String, String>> told) {
-        views.forEach(told);
-        listener = told;
+    public void subscribe(BiConsumer<String, Map<String, String>> subscriber) {
+        views.forEach(subscriber);
+        listener = subscriber;
     }
 
     @Override
@@ -59,8 +59,8 @@ public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand
                         });
         if (!settings.isEmpty()
                 && !groups.containsKey(command.group())
-                && groups.size() >= GroupSettings.MOST) {
-            return Applied.of("%d groups may have settings at most".formatted(GroupSettings.MOST));
+                && groups.size() >= GroupSettingStore.MAX_GROUPS) {
+            return Applied.of("%d groups may have settings at most".formatted(GroupSettingStore.MAX_GROUPS));
         }
         if (settings.isEmpty()) {
             groups.remove(command.group());
@@ -81,9 +81,9 @@ public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand
                         views.put(group, settings);
                     }
                 });
-        BiConsumer<String, Map<String, String>> told = listener;
-        if (told != null) {
-            changed.forEach(told);
+        BiConsumer<String, Map<String, String>> subscriber = listener;
+        if (subscriber != null) {
+            changed.forEach(subscriber);
         }
         changed.clear();
     }

@@ -1,16 +1,16 @@
 package io.mainstay.log.state;
 
-import io.mainstay.log.api.ProducerTransactions.Ending;
+import io.mainstay.log.api.ProducerTransactions.EndReason;
 import io.mainstay.log.api.ProducerTransactions.Producer;
 import io.mainstay.log.api.ProducerTransactions.Reason;
-import io.mainstay.log.api.ProducerTransactions.Refused;
+import io.mainstay.log.api.ProducerTransactions.Rejected;
 import io.mainstay.log.api.ProducerTransactions.State;
-import io.mainstay.log.command.TransactionCommand.Add;
-import io.mainstay.log.command.TransactionCommand.Begin;
-import io.mainstay.log.command.TransactionCommand.End;
-import io.mainstay.log.command.TransactionCommand.Ended;
+import io.mainstay.log.command.ProducerTransactionCommand.Add;
+import io.mainstay.log.command.ProducerTransactionCommand.Begin;
+import io.mainstay.log.command.ProducerTransactionCommand.End;
+import io.mainstay.log.command.ProducerTransactionCommand.Ended;
 import io.mainstay.log.state.TransactionTransitions.Transition;
-import io.mainstay.log.view.TransactionView;
+import io.mainstay.log.view.ProducerTransactionView;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,47 +20,47 @@ final class LegacyTransactionTransitions {
 
     private LegacyTransactionTransitions() {}
 
-    static Transition begin(long timeMs, @Nullable TransactionView now, Begin begin) {
-        if (now == null) {
-            return begun(timeMs, begin, new Producer(begin.fresh(), (short) 0), -1);
+    static Transition begin(long timeMs, @Nullable ProducerTransactionView current, Begin begin) {
+        if (current == null) {
+            return initialized(timeMs, begin, new Producer(begin.spareId(), (short) 0), -1);
         }
-        Producer known = begin.known();
-        Producer present = now.producer();
-        boolean resumes = !known.equals(Producer.NONE);
-        if (resumes && !known.equals(present)) {
-            boolean retry = known.id() == present.id() && known.epoch() == now.previous().epoch();
-            return retry && now.state() == State.EMPTY
-                    ? Transition.unchanged(present)
-                    : Transition.refused(Reason.FENCED);
+        Producer expected = begin.expected();
+        Producer currentProducer = current.producer();
+        boolean resumes = !expected.equals(Producer.NONE);
+        if (resumes && !expected.equals(currentProducer)) {
+            boolean retry = expected.id() == currentProducer.id() && expected.epoch() == current.previous().epoch();
+            return retry && current.state() == State.EMPTY
+                    ? Transition.unchanged(currentProducer)
+                    : Transition.rejected(Reason.FENCED);
         }
-        return switch (now.state()) {
+        return switch (current.state()) {
             case EMPTY ->
-                    begun(
+                    initialized(
                             timeMs,
                             begin,
-                            TransactionTransitions.next(present, begin.fresh()),
-                            resumes ? present.epoch() : -1);
+                            TransactionTransitions.next(currentProducer, begin.spareId()),
+                            resumes ? currentProducer.epoch() : -1);
             case OPEN ->
                     new Transition(
-                            now.withProducer(present.withNextEpoch(), Producer.NONE, Producer.NONE)
+                            current.withProducer(currentProducer.withNextEpoch(), Producer.NONE, Producer.NONE)
                                     .withoutCommit()
-                                    .decided(timeMs, false, now.number(), Ending.UNKNOWN),
-                            new Refused(Reason.BUSY));
-            case COMMITTING, ABORTING -> Transition.refused(Reason.BUSY);
+                                    .decided(timeMs, false, current.number(), EndReason.UNKNOWN),
+                            new Rejected(Reason.BUSY));
+            case COMMITTING, ABORTING -> Transition.rejected(Reason.BUSY);
         };
     }
 
-    private static Transition begun(
+    private static Transition initialized(
             long timeMs, Begin begin, Producer producer, int previousEpoch) {
         return Transition.to(
-                TransactionView.initialized(
+                ProducerTransactionView.initialized(
                         begin.name(),
                         producer,
                         begin.timeoutMs(),
                         timeMs,
                         previous(producer, previousEpoch),
                         0,
-                        Ending.UNKNOWN));
+                        EndReason.UNKNOWN));
     }
 
     /// This format keeps only the epoch of the previous producer; -1 stands for none.
@@ -68,38 +68,38 @@ final class LegacyTransactionTransitions {
         return epoch == -1 ? Producer.NONE : new Producer(current.id(), (short) epoch);
     }
 
-    static Transition add(long timeMs, @Nullable TransactionView now, Add add) {
-        if (now == null || !now.producer().equals(add.producer())) {
-            return Transition.stale(now, add.producer());
+    static Transition add(long timeMs, @Nullable ProducerTransactionView current, Add add) {
+        if (current == null || !current.producer().equals(add.producer())) {
+            return Transition.stale(current, add.producer());
         }
-        if (now.state().isEnding()) {
-            return Transition.refused(Reason.BUSY);
+        if (current.state().isEnding()) {
+            return Transition.rejected(Reason.BUSY);
         }
-        TransactionView open =
-                now.state() == State.OPEN
-                        ? now
-                        : now.opened(timeMs, now.previous(), 0, Ending.UNKNOWN);
+        ProducerTransactionView open =
+                current.state() == State.OPEN
+                        ? current
+                        : current.opened(timeMs, current.previous(), 0, EndReason.UNKNOWN);
         return Transition.to(open.with(add.partitions(), add.groups()));
     }
 
-    static Transition end(long timeMs, @Nullable TransactionView now, End end) {
-        if (now == null || !now.producer().equals(end.producer())) {
-            return Transition.stale(now, end.producer());
+    static Transition end(long timeMs, @Nullable ProducerTransactionView current, End end) {
+        if (current == null || !current.producer().equals(end.producer())) {
+            return Transition.stale(current, end.producer());
         }
-        if (now.state() != State.OPEN) {
-            return end.commit() == now.isCommit()
-                    ? Transition.unchanged(now.producer())
-                    : Transition.refused(Reason.WRONG_STATE);
+        if (current.state() != State.OPEN) {
+            return end.commit() == current.isCommit()
+                    ? Transition.unchanged(current.producer())
+                    : Transition.rejected(Reason.WRONG_STATE);
         }
-        Producer producer = end.fence() ? now.producer().withNextEpoch() : now.producer();
+        Producer producer = end.fence() ? current.producer().withNextEpoch() : current.producer();
         return Transition.to(
-                now.withProducer(producer, now.previous(), Producer.NONE)
-                        .decided(timeMs, end.commit(), now.number(), Ending.UNKNOWN));
+                current.withProducer(producer, current.previous(), Producer.NONE)
+                        .decided(timeMs, end.commit(), current.number(), EndReason.UNKNOWN));
     }
 
-    static Transition ended(long timeMs, @Nullable TransactionView now, Ended ended) {
-        return now != null && now.producer().equals(ended.producer()) && now.state().isEnding()
-                ? Transition.to(now.completed(timeMs))
+    static Transition ended(long timeMs, @Nullable ProducerTransactionView current, Ended ended) {
+        return current != null && current.producer().equals(ended.producer()) && current.state().isEnding()
+                ? Transition.to(current.completed(timeMs))
                 : Transition.unchanged(ended.producer());
     }
 }

@@ -6,19 +6,19 @@ import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.log.api.AppendOutcome;
 import io.mainstay.log.api.AppendOutcome.Duplicate;
 import io.mainstay.log.api.AppendOutcome.Reason;
-import io.mainstay.log.api.AppendOutcome.Refused;
+import io.mainstay.log.api.AppendOutcome.Rejected;
 import io.mainstay.log.api.AppendOutcome.Stored;
-import io.mainstay.log.api.PartitionProducers.Known;
+import io.mainstay.log.api.PartitionProducers.ActiveProducer;
 import io.mainstay.log.command.BatchHeader;
-import io.mainstay.log.command.LogCommand.Append;
-import io.mainstay.log.command.LogCommand.CheckedAppend;
-import io.mainstay.log.command.LogCommand.Compacted;
-import io.mainstay.log.command.LogCommand.Rewrite;
-import io.mainstay.log.command.LogCommand.SequenceCheck;
-import io.mainstay.log.command.LogCommand.TransactionEnd;
-import io.mainstay.log.view.Aborted;
+import io.mainstay.log.command.PartitionCommand.Append;
+import io.mainstay.log.command.PartitionCommand.CheckedAppend;
+import io.mainstay.log.command.PartitionCommand.FinishCompaction;
+import io.mainstay.log.command.PartitionCommand.Rewrite;
+import io.mainstay.log.command.PartitionCommand.SequenceCheck;
+import io.mainstay.log.command.PartitionCommand.TransactionEnd;
+import io.mainstay.log.view.AbortedTransactionEntry;
 import io.mainstay.log.view.AbortedTransactions;
-import io.mainstay.log.view.Compaction;
+import io.mainstay.log.view.CompactionProgress;
 import io.mainstay.log.view.IndexBlock;
 import io.mainstay.log.view.PartitionView;
 
@@ -35,10 +35,10 @@ import java.util.function.LongConsumer;
 final class PartitionState {
 
     /// A producer that wrote nothing for so long is forgotten, unless it has a transaction open: Kafka's default.
-    static final long PRODUCER_MS = 24L * 60 * 60 * 1000;
+    static final long PRODUCER_EXPIRATION_MS = 24L * 60 * 60 * 1000;
 
     /// How often it is looked for such producers.
-    private static final long SWEEP_MS = 10L * 60 * 1000;
+    private static final long EXPIRATION_CHECK_INTERVAL_MS = 10L * 60 * 1000;
 
     /// Version of the snapshot since which partitions have an older part.
     static final int WITH_COMPACTION = 2;
@@ -51,12 +51,12 @@ final class PartitionState {
     private final BatchIndex index;
 
     /// Of a compacted topic.
-    private final CompactedPart older;
+    private final CompactedPrefix compactedPrefix;
 
     private final TreeMap<Long, ProducerState> producers = new TreeMap<>();
 
     /// Where open transactions begin.
-    private final TreeSet<Long> opened = new TreeSet<>();
+    private final TreeSet<Long> openTransactionOffsets = new TreeSet<>();
 
     private AbortedTransactions aborted = AbortedTransactions.NONE;
 
@@ -64,39 +64,39 @@ final class PartitionState {
     private IndexBlock[] joined = {};
 
     private IndexBlock @Nullable [] joinedRecent;
-    private IndexBlock @Nullable [] joinedOlder;
+    private IndexBlock @Nullable [] joinedCompacted;
 
     private long start;
     private long end;
-    private long sweptMs;
+    private long lastExpirationCheckMs;
     private long[] epochs = {};
 
     PartitionState(long id, BlockStore store) {
         this.id = id;
         this.store = store;
         this.index = new BatchIndex(store);
-        this.older = new CompactedPart(store);
+        this.compactedPrefix = new CompactedPrefix(store);
     }
 
     AppendOutcome append(long timeMs, Append append) {
-        AppendOutcome other =
+        AppendOutcome earlyOutcome =
                 append.header().hasProducer()
-                        ? ofProducer(timeMs, append, SequenceCheck.ANY_START)
+                        ? updateProducer(timeMs, append, SequenceCheck.ANY_START)
                         : null;
-        return other != null ? other : store(timeMs, append);
+        return earlyOutcome != null ? earlyOutcome : store(timeMs, append);
     }
 
     /// @param checked its batch has a producer
     AppendOutcome append(long timeMs, CheckedAppend checked) {
         Append append = checked.append();
         long producerId = append.header().producerId();
-        sweep(timeMs);
-        AppendOutcome other = ProducerChecks.rejection(producers.get(producerId), checked, start);
-        if (other == null) {
-            other = ofProducer(timeMs, append, checked.check());
+        expireProducers(timeMs);
+        AppendOutcome earlyOutcome = ProducerChecks.rejection(producers.get(producerId), checked, start);
+        if (earlyOutcome == null) {
+            earlyOutcome = updateProducer(timeMs, append, checked.check());
         }
-        if (other != null) {
-            return other;
+        if (earlyOutcome != null) {
+            return earlyOutcome;
         }
         ProducerState producer = producers.get(producerId);
         if (producer != null && append.end() != TransactionEnd.NONE) {
@@ -108,8 +108,8 @@ final class PartitionState {
     private AppendOutcome store(long timeMs, Append append) {
         BatchHeader header = append.header();
         long base = end;
-        int newest = epochs.length == 0 ? -1 : (int) epochs[epochs.length - 2];
-        if (append.leaderEpoch() > newest) {
+        int latestEpoch = epochs.length == 0 ? -1 : (int) epochs[epochs.length - 2];
+        if (append.leaderEpoch() > latestEpoch) {
             epochs = Arrays.copyOf(epochs, epochs.length + 2);
             epochs[epochs.length - 2] = append.leaderEpoch();
             epochs[epochs.length - 1] = base;
@@ -119,14 +119,14 @@ final class PartitionState {
                 header,
                 append.address(),
                 append.bytes(),
-                header.newestMs() < 0 ? timeMs : header.newestMs());
+                header.maxTimestampMs() < 0 ? timeMs : header.maxTimestampMs());
         end = base + header.lastOffsetDelta() + 1;
         return new Stored(base, start);
     }
 
     /// Notes what the batch says of its producer; the answer if it is not to be stored.
-    private @Nullable AppendOutcome ofProducer(long timeMs, Append append, SequenceCheck check) {
-        sweep(timeMs);
+    private @Nullable AppendOutcome updateProducer(long timeMs, Append append, SequenceCheck check) {
+        expireProducers(timeMs);
         BatchHeader header = append.header();
         ProducerState producer = producers.get(header.producerId());
         if (producer == null) {
@@ -134,59 +134,59 @@ final class PartitionState {
         }
         if (append.end() != TransactionEnd.NONE) {
             if (header.producerEpoch() < producer.epoch) {
-                return old(header, producer);
+                return fenced(header, producer);
             }
-            producer.enter(header.producerEpoch());
-            if (append.end() == TransactionEnd.ABORT && producer.openedAt >= 0) {
-                aborted = aborted.with(new Aborted(producer.id, producer.openedAt, end));
+            producer.updateEpoch(header.producerEpoch());
+            if (append.end() == TransactionEnd.ABORT && producer.transactionStartOffset >= 0) {
+                aborted = aborted.with(new AbortedTransactionEntry(producer.id, producer.transactionStartOffset, end));
             }
-            opened.remove(producer.openedAt);
-            producer.openedAt = -1;
+            openTransactionOffsets.remove(producer.transactionStartOffset);
+            producer.transactionStartOffset = -1;
         } else {
-            boolean numbered = check != SequenceCheck.NONE;
-            Long before = numbered ? producer.duplicateOf(header) : null;
+            boolean checksSequence = check != SequenceCheck.NONE;
+            Long before = checksSequence ? producer.duplicateOf(header) : null;
             if (before != null) {
                 return new Duplicate(before, start);
             }
-            switch (numbered ? producer.order(header) : ProducerState.Order.NEXT) {
-                case OLD_PRODUCER -> {
-                    return old(header, producer);
+            switch (checksSequence ? producer.order(header) : ProducerState.Order.NEXT) {
+                case FENCED -> {
+                    return fenced(header, producer);
                 }
                 case GAP -> {
-                    return new Refused(
+                    return new Rejected(
                             Reason.SEQUENCE_GAP,
                             "producer %d sent record %d, which is not the next one"
                                     .formatted(header.producerId(), header.sequence()));
                 }
                 case NEXT -> {
                     producer.add(header, end);
-                    if (producer.openedAt == end) {
-                        opened.add(end);
+                    if (producer.transactionStartOffset == end) {
+                        openTransactionOffsets.add(end);
                     }
                 }
             }
         }
-        producer.lastMs = timeMs;
+        producer.lastWriteMs = timeMs;
         producers.put(producer.id, producer);
         return null;
     }
 
-    private static Refused old(BatchHeader header, ProducerState producer) {
-        return new Refused(
-                Reason.OLD_PRODUCER,
+    private static Rejected fenced(BatchHeader header, ProducerState producer) {
+        return new Rejected(
+                Reason.PRODUCER_FENCED,
                 "producer %d is at epoch %d, the batch is of %d"
                         .formatted(header.producerId(), producer.epoch, header.producerEpoch()));
     }
 
-    private void sweep(long timeMs) {
-        if (timeMs - sweptMs >= SWEEP_MS) {
-            sweptMs = timeMs;
+    private void expireProducers(long timeMs) {
+        if (timeMs - lastExpirationCheckMs >= EXPIRATION_CHECK_INTERVAL_MS) {
+            lastExpirationCheckMs = timeMs;
             producers
                     .values()
                     .removeIf(
                             producer ->
-                                    producer.openedAt < 0
-                                            && timeMs - producer.lastMs >= PRODUCER_MS);
+                                    producer.transactionStartOffset < 0
+                                            && timeMs - producer.lastWriteMs >= PRODUCER_EXPIRATION_MS);
         }
     }
 
@@ -194,9 +194,9 @@ final class PartitionState {
     void truncate(long from) {
         long to = Math.min(from, end);
         if (to > start) {
-            older.cut(start, to);
-            if (to > older.end()) {
-                index.cut(Math.max(start, older.end()), to);
+            compactedPrefix.truncateBefore(start, to);
+            if (to > compactedPrefix.end()) {
+                index.truncateBefore(Math.max(start, compactedPrefix.end()), to);
             }
             start = to;
             aborted = aborted.from(to);
@@ -205,18 +205,18 @@ final class PartitionState {
 
     /// @return whether its pass goes on
     boolean rewrite(Rewrite batch) {
-        return older.add(batch);
+        return compactedPrefix.add(batch);
     }
 
     /// @return whether it took effect
-    boolean compacted(Compacted done) {
-        long before = Math.max(start, older.end());
-        if (done.start() != start || done.end() > end || !older.finish(done)) {
+    boolean finishCompaction(FinishCompaction command) {
+        long before = Math.max(start, compactedPrefix.end());
+        if (command.start() != start || command.end() > end || !compactedPrefix.finish(command)) {
             return false;
         }
-        index.cut(before, done.end());
+        index.truncateBefore(before, command.end());
         // Their records are gone, and so is the mark of their end.
-        aborted = aborted.from(done.end());
+        aborted = aborted.from(command.end());
         return true;
     }
 
@@ -224,34 +224,34 @@ final class PartitionState {
         return start;
     }
 
-    List<Known> producers() {
-        return producers.values().stream().map(ProducerState::known).toList();
+    List<ActiveProducer> producers() {
+        return producers.values().stream().map(ProducerState::describe).toList();
     }
 
     // --- bodies: see [StateMachine] ------------------------------------------------------------
 
     long lowestAddress() {
-        return Math.min(index.lowestAddress(), older.lowestAddress());
+        return Math.min(index.lowestAddress(), compactedPrefix.lowestAddress());
     }
 
-    void bodies(long from, long to, PayloadSink sink) {
-        older.bodies(start, from, to, sink);
-        index.bodies(Math.max(start, older.end()), from, to, sink);
+    void forEachPayload(long from, long to, PayloadSink sink) {
+        compactedPrefix.forEachPayload(start, from, to, sink);
+        index.forEachPayload(Math.max(start, compactedPrefix.end()), from, to, sink);
     }
 
-    long bodyBytes() {
+    long payloadBytes() {
         return index.bytes()
                 + index.batches() * StateMachine.PAYLOAD_OVERHEAD_BYTES
-                + older.bodyBytes(StateMachine.PAYLOAD_OVERHEAD_BYTES);
+                + compactedPrefix.payloadBytes(StateMachine.PAYLOAD_OVERHEAD_BYTES);
     }
 
-    void handles(LongConsumer each) {
-        older.handles(each);
-        index.handles(each);
+    void forEachHandle(LongConsumer each) {
+        compactedPrefix.forEachHandle(each);
+        index.forEachHandle(each);
     }
 
     void drop() {
-        older.drop();
+        compactedPrefix.drop();
         index.drop();
     }
 
@@ -263,27 +263,27 @@ final class PartitionState {
                 id,
                 start,
                 end,
-                opened.isEmpty() ? end : Math.max(start, opened.first()),
-                new Compaction(older.pass(), older.end(), older.bytes(), index.bytes()),
+                openTransactionOffsets.isEmpty() ? end : Math.max(start, openTransactionOffsets.first()),
+                new CompactionProgress(compactedPrefix.pass(), compactedPrefix.end(), compactedPrefix.bytes(), index.bytes()),
                 epochs,
                 aborted,
-                shownFull(),
-                tail == null ? null : tail.from(older.end()),
+                publishedFullBlocks(),
+                tail == null ? null : tail.from(compactedPrefix.end()),
                 store);
     }
 
     /// Full blocks of both parts. What is in the older part may stand in the first of the others, too, and is hidden there.
-    private IndexBlock[] shownFull() {
+    private IndexBlock[] publishedFullBlocks() {
         IndexBlock[] recent = index.full();
-        if (older.end() == 0) {
+        if (compactedPrefix.end() == 0) {
             return recent;
         }
-        if (recent != joinedRecent || older.blocks() != joinedOlder) {
+        if (recent != joinedRecent || compactedPrefix.blocks() != joinedCompacted) {
             joinedRecent = recent;
-            joinedOlder = older.blocks();
-            joined = Arrays.copyOf(joinedOlder, joinedOlder.length + recent.length);
+            joinedCompacted = compactedPrefix.blocks();
+            joined = Arrays.copyOf(joinedCompacted, joinedCompacted.length + recent.length);
             for (int i = 0; i < recent.length; i++) {
-                joined[joinedOlder.length + i] = recent[i].from(older.end());
+                joined[joinedCompacted.length + i] = recent[i].from(compactedPrefix.end());
             }
         }
         return joined;
@@ -293,48 +293,48 @@ final class PartitionState {
         return producers.values().stream().anyMatch(producer -> producer.lastMarker != 0);
     }
 
-    void write(int version, Longs out, boolean named) {
+    void write(int version, SnapshotLongWriter out, boolean withHandles) {
         out.put(id);
         out.put(start);
         out.put(end);
-        out.put(sweptMs);
+        out.put(lastExpirationCheckMs);
         out.put(epochs.length);
         out.put(epochs, epochs.length);
         out.put(aborted.size());
-        for (Aborted one : aborted) {
-            out.put(one.producerId());
-            out.put(one.firstOffset());
-            out.put(one.lastOffset());
+        for (AbortedTransactionEntry transaction : aborted) {
+            out.put(transaction.producerId());
+            out.put(transaction.firstOffset());
+            out.put(transaction.lastOffset());
         }
         out.put(producers.size());
         producers.values().forEach(producer -> producer.write(version, out));
-        index.write(out, named);
-        older.write(out, named);
+        index.write(out, withHandles);
+        compactedPrefix.write(out, withHandles);
     }
 
     static PartitionState read(int version, ByteBuffer in, BlockStore store) {
         PartitionState state = new PartitionState(in.getLong(), store);
         state.start = in.getLong();
         state.end = in.getLong();
-        state.sweptMs = in.getLong();
+        state.lastExpirationCheckMs = in.getLong();
         state.epochs = new long[(int) in.getLong()];
         for (int i = 0; i < state.epochs.length; i++) {
             state.epochs[i] = in.getLong();
         }
         for (long left = in.getLong(); left > 0; left--) {
             state.aborted =
-                    state.aborted.with(new Aborted(in.getLong(), in.getLong(), in.getLong()));
+                    state.aborted.with(new AbortedTransactionEntry(in.getLong(), in.getLong(), in.getLong()));
         }
         for (long left = in.getLong(); left > 0; left--) {
             ProducerState producer = ProducerState.read(version, in);
             state.producers.put(producer.id, producer);
-            if (producer.openedAt >= 0) {
-                state.opened.add(producer.openedAt);
+            if (producer.transactionStartOffset >= 0) {
+                state.openTransactionOffsets.add(producer.transactionStartOffset);
             }
         }
         state.index.read(in);
         if (version >= WITH_COMPACTION) {
-            state.older.read(in);
+            state.compactedPrefix.read(in);
         }
         return state;
     }

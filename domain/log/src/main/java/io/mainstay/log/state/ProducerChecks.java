@@ -3,11 +3,11 @@ package io.mainstay.log.state;
 import io.mainstay.log.api.AppendOutcome;
 import io.mainstay.log.api.AppendOutcome.Duplicate;
 import io.mainstay.log.api.AppendOutcome.Reason;
-import io.mainstay.log.api.AppendOutcome.Refused;
+import io.mainstay.log.api.AppendOutcome.Rejected;
 import io.mainstay.log.command.BatchHeader;
-import io.mainstay.log.command.LogCommand.CheckedAppend;
-import io.mainstay.log.command.LogCommand.SequenceCheck;
-import io.mainstay.log.command.LogCommand.TransactionEnd;
+import io.mainstay.log.command.PartitionCommand.CheckedAppend;
+import io.mainstay.log.command.PartitionCommand.SequenceCheck;
+import io.mainstay.log.command.PartitionCommand.TransactionEnd;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +27,8 @@ final class ProducerChecks {
         boolean marker = checked.append().end() != TransactionEnd.NONE;
         if (producer == null) {
             return !marker && checked.check() == SequenceCheck.STRICT && header.sequence() != 0
-                    ? new Refused(
-                            Reason.NOT_FIRST,
+                    ? new Rejected(
+                            Reason.NOT_FIRST_BATCH,
                             "The first batch of producer %d in this partition has sequence number %d, not 0"
                                     .formatted(header.producerId(), header.sequence()))
                     : null;
@@ -42,13 +42,13 @@ final class ProducerChecks {
         }
         if (ended) {
             // The leader saw the transaction open. It verifies the producer's retry again.
-            return new Refused(
+            return new Rejected(
                     Reason.CONCURRENT_TRANSACTION,
                     "The transaction of producer %d ended while the batch was in flight"
                             .formatted(producer.id));
         }
-        return producer.openedAt >= 0 && !header.isTransactional()
-                ? new Refused(
+        return producer.transactionStartOffset >= 0 && !header.isTransactional()
+                ? new Rejected(
                         Reason.OUTSIDE_TRANSACTION,
                         "Producer %d has an open transaction in this partition, but the batch is not transactional"
                                 .formatted(producer.id))

@@ -1,6 +1,6 @@
 package io.mainstay.log.state;
 
-import io.mainstay.log.api.PartitionProducers.Known;
+import io.mainstay.log.api.PartitionProducers.ActiveProducer;
 import io.mainstay.log.api.ProducerTransactions.Producer;
 import io.mainstay.log.command.BatchHeader;
 
@@ -14,7 +14,7 @@ import java.util.ArrayDeque;
 final class ProducerState {
 
     /// Producers have as many requests under way at most.
-    private static final int BATCHES = 5;
+    private static final int RETAINED_BATCHES = 5;
 
     static final short NO_EPOCH = -1;
 
@@ -22,22 +22,22 @@ final class ProducerState {
     short epoch = NO_EPOCH;
 
     /// Group's time of its last batch.
-    long lastMs;
+    long lastWriteMs;
 
     /// Offset of the first record of its open transaction, or -1.
-    long openedAt = -1;
+    long transactionStartOffset = -1;
 
     /// The number of its latest transaction whose marker is stored here, or 0.
     long lastMarker;
 
-    private final ArrayDeque<Batch> last = new ArrayDeque<>();
+    private final ArrayDeque<Batch> recentBatches = new ArrayDeque<>();
 
     private record Batch(int firstSequence, int lastSequence, long baseOffset) {}
 
     enum Order {
         NEXT,
         GAP,
-        OLD_PRODUCER
+        FENCED
     }
 
     ProducerState(long id) {
@@ -47,7 +47,7 @@ final class ProducerState {
     /// The base offset of the same batch if it came before.
     @Nullable Long duplicateOf(BatchHeader header) {
         if (header.producerEpoch() == epoch) {
-            for (Batch batch : last) {
+            for (Batch batch : recentBatches) {
                 if (batch.firstSequence == header.sequence()
                         && batch.lastSequence == header.lastSequence()) {
                     return batch.baseOffset;
@@ -59,53 +59,53 @@ final class ProducerState {
 
     Order order(BatchHeader header) {
         if (header.producerEpoch() < epoch) {
-            return Order.OLD_PRODUCER;
+            return Order.FENCED;
         }
         if (header.producerEpoch() > epoch) {
             // Nothing is known of a new producer: what it wrote before may be too old to be here.
             return epoch == NO_EPOCH || header.sequence() == 0 ? Order.NEXT : Order.GAP;
         }
-        int next = last.isEmpty() ? 0 : BatchHeader.sequence(last.getLast().lastSequence, 1);
+        int next = recentBatches.isEmpty() ? 0 : BatchHeader.sequence(recentBatches.getLast().lastSequence, 1);
         return header.sequence() == next ? Order.NEXT : Order.GAP;
     }
 
     void add(BatchHeader header, long baseOffset) {
-        enter(header.producerEpoch());
-        if (last.size() == BATCHES) {
-            last.removeFirst();
+        updateEpoch(header.producerEpoch());
+        if (recentBatches.size() == RETAINED_BATCHES) {
+            recentBatches.removeFirst();
         }
-        last.add(new Batch(header.sequence(), header.lastSequence(), baseOffset));
-        if (header.isTransactional() && openedAt < 0) {
-            openedAt = baseOffset;
+        recentBatches.add(new Batch(header.sequence(), header.lastSequence(), baseOffset));
+        if (header.isTransactional() && transactionStartOffset < 0) {
+            transactionStartOffset = baseOffset;
         }
     }
 
     /// A newer instance begins its numbers anew.
-    void enter(short newer) {
-        if (newer != epoch) {
-            epoch = newer;
-            last.clear();
+    void updateEpoch(short newEpoch) {
+        if (newEpoch != epoch) {
+            epoch = newEpoch;
+            recentBatches.clear();
         }
     }
 
-    Known known() {
-        return new Known(
+    ActiveProducer describe() {
+        return new ActiveProducer(
                 new Producer(id, epoch),
-                last.isEmpty() ? -1 : last.getLast().lastSequence,
-                lastMs,
-                openedAt);
+                recentBatches.isEmpty() ? -1 : recentBatches.getLast().lastSequence,
+                lastWriteMs,
+                transactionStartOffset);
     }
 
-    void write(int version, Longs out) {
+    void write(int version, SnapshotLongWriter out) {
         out.put(id);
         if (version >= PartitionState.WITH_TRANSACTION_NUMBERS) {
             out.put(lastMarker);
         }
         out.put(epoch);
-        out.put(lastMs);
-        out.put(openedAt);
-        out.put(last.size());
-        for (Batch batch : last) {
+        out.put(lastWriteMs);
+        out.put(transactionStartOffset);
+        out.put(recentBatches.size());
+        for (Batch batch : recentBatches) {
             out.put((long) batch.firstSequence << 32 | batch.lastSequence);
             out.put(batch.baseOffset);
         }
@@ -117,11 +117,11 @@ final class ProducerState {
             state.lastMarker = in.getLong();
         }
         state.epoch = (short) in.getLong();
-        state.lastMs = in.getLong();
-        state.openedAt = in.getLong();
+        state.lastWriteMs = in.getLong();
+        state.transactionStartOffset = in.getLong();
         for (long left = in.getLong(); left > 0; left--) {
             long sequences = in.getLong();
-            state.last.add(new Batch((int) (sequences >>> 32), (int) sequences, in.getLong()));
+            state.recentBatches.add(new Batch((int) (sequences >>> 32), (int) sequences, in.getLong()));
         }
         return state;
     }

@@ -4,10 +4,10 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.log.api.QuotaKind;
-import io.mainstay.log.api.QuotaOwner;
+import io.mainstay.log.api.QuotaEntity;
 import io.mainstay.log.api.QuotaStore;
 import io.mainstay.log.api.QuotaStore.Change;
-import io.mainstay.log.api.Quotas;
+import io.mainstay.log.api.QuotaSet;
 import io.mainstay.log.command.QuotaCommand;
 
 import java.nio.ByteBuffer;
@@ -18,15 +18,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Quotas in `meta`. A reply is empty, or says why nothing was changed.
-public final class QuotasMachine extends SmallMachine<QuotaCommand, String> {
+public final class QuotasMachine extends SmallSnapshotMachine<QuotaCommand, String> {
 
-    private volatile Quotas view = Quotas.NONE;
+    private volatile QuotaSet view = QuotaSet.NONE;
 
     /// What commands have made of the view since it was published; never changed once it is here.
-    private Quotas next = view;
+    private QuotaSet next = view;
 
     /// After the last published command. Any thread.
-    public Quotas view() {
+    public QuotaSet view() {
         return view;
     }
 
@@ -42,28 +42,28 @@ public final class QuotasMachine extends SmallMachine<QuotaCommand, String> {
 
     @Override
     public Applied<String> apply(long offset, long timeMs, QuotaCommand command) {
-        TreeMap<QuotaOwner, Map<QuotaKind, Double>> changed = new TreeMap<>(next.all());
+        TreeMap<QuotaEntity, Map<QuotaKind, Double>> changed = new TreeMap<>(next.all());
         command.changes().forEach(change -> change(changed, change));
-        if (changed.size() > QuotaStore.MOST) {
-            return Applied.of("%d may have quotas at most".formatted(QuotaStore.MOST));
+        if (changed.size() > QuotaStore.MAX_ENTITIES) {
+            return Applied.of("%d may have quotas at most".formatted(QuotaStore.MAX_ENTITIES));
         }
-        next = new Quotas(changed);
+        next = new QuotaSet(changed);
         return Applied.of("");
     }
 
-    private static void change(Map<QuotaOwner, Map<QuotaKind, Double>> quotas, Change wish) {
-        Map<QuotaKind, Double> its = new EnumMap<>(QuotaKind.class);
-        its.putAll(quotas.getOrDefault(wish.owner(), Map.of()));
-        Double value = wish.value();
+    private static void change(Map<QuotaEntity, Map<QuotaKind, Double>> quotas, Change update) {
+        Map<QuotaKind, Double> rates = new EnumMap<>(QuotaKind.class);
+        rates.putAll(quotas.getOrDefault(update.entity(), Map.of()));
+        Double value = update.value();
         if (value == null) {
-            its.remove(wish.kind());
+            rates.remove(update.kind());
         } else {
-            its.put(wish.kind(), value);
+            rates.put(update.kind(), value);
         }
-        if (its.isEmpty()) {
-            quotas.remove(wish.owner());
+        if (rates.isEmpty()) {
+            quotas.remove(update.entity());
         } else {
-            quotas.put(wish.owner(), its);
+            quotas.put(update.entity(), rates);
         }
     }
 
@@ -79,16 +79,16 @@ public final class QuotasMachine extends SmallMachine<QuotaCommand, String> {
         List<Change> all = new ArrayList<>();
         next.all()
                 .forEach(
-                        (owner, its) ->
-                                its.forEach(
-                                        (kind, value) -> all.add(new Change(owner, kind, value))));
+                        (entity, rates) ->
+                                rates.forEach(
+                                        (kind, value) -> all.add(new Change(entity, kind, value))));
         QuotaCommand.write(all, out);
     }
 
     @Override
     void read(FieldReader in) {
-        TreeMap<QuotaOwner, Map<QuotaKind, Double>> kept = new TreeMap<>();
-        QuotaCommand.read(in).forEach(change -> change(kept, change));
-        next = new Quotas(kept);
+        TreeMap<QuotaEntity, Map<QuotaKind, Double>> restored = new TreeMap<>();
+        QuotaCommand.read(in).forEach(change -> change(restored, change));
+        next = new QuotaSet(restored);
     }
 }

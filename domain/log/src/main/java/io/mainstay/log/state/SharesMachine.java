@@ -3,7 +3,7 @@ package io.mainstay.log.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.log.api.ShareKey;
+import io.mainstay.log.api.ShareGroupPartition;
 import io.mainstay.log.api.ShareProgress;
 import io.mainstay.log.command.ShareCommand;
 import io.mainstay.log.command.ShareCommand.Kind;
@@ -17,27 +17,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 
 /// How far share groups are with the partitions of a raft group. Answers whether the command was taken.
-public final class SharesMachine extends SmallMachine<ShareCommand, Boolean> {
+public final class SharesMachine extends SmallSnapshotMachine<ShareCommand, Boolean> {
 
-    private final TreeMap<ShareKey, Kept> table = new TreeMap<>();
-    private final TreeMap<ShareKey, Boolean> changed = new TreeMap<>();
-    private final Map<ShareKey, ShareProgress> views = new ConcurrentHashMap<>();
+    private final TreeMap<ShareGroupPartition, StoredProgress> table = new TreeMap<>();
+    private final TreeMap<ShareGroupPartition, Boolean> changed = new TreeMap<>();
+    private final Map<ShareGroupPartition, ShareProgress> views = new ConcurrentHashMap<>();
     private @Nullable LongConsumer listener;
 
-    private record Kept(int leaderEpoch, ShareProgress progress) {}
+    private record StoredProgress(int leaderEpoch, ShareProgress progress) {}
 
     /// Told of each partition that something changed for, on the apply thread. Set before the group starts, or on that thread.
-    public void listener(LongConsumer told) {
-        listener = told;
+    public void listener(LongConsumer callback) {
+        listener = callback;
     }
 
     /// After the last published command; `null`: the group does not read that partition. Any thread.
-    public @Nullable ShareProgress progress(ShareKey key) {
+    public @Nullable ShareProgress progress(ShareGroupPartition key) {
         return views.get(key);
     }
 
     /// After the last published command. Any thread.
-    public Map<ShareKey, ShareProgress> all() {
+    public Map<ShareGroupPartition, ShareProgress> all() {
         return Map.copyOf(views);
     }
 
@@ -53,46 +53,46 @@ public final class SharesMachine extends SmallMachine<ShareCommand, Boolean> {
 
     @Override
     public Applied<Boolean> apply(long offset, long timeMs, ShareCommand command) {
-        Kept before = table.get(command.key());
-        ShareProgress wish = command.progress();
-        boolean taken =
+        StoredProgress before = table.get(command.key());
+        ShareProgress proposed = command.progress();
+        boolean accepted =
                 switch (command.kind()) {
                     // The same one again is no news.
-                    case BEGIN -> before == null || wish.epoch() >= before.progress.epoch();
-                    case GO_ON ->
+                    case INITIALIZE -> before == null || proposed.epoch() >= before.progress.epoch();
+                    case UPDATE ->
                             before != null
-                                    && wish.epoch() == before.progress.epoch()
+                                    && proposed.epoch() == before.progress.epoch()
                                     && command.leaderEpoch() >= before.leaderEpoch;
                     case DELETE -> true;
                 };
-        boolean isOld =
-                command.kind() == Kind.BEGIN
+        boolean isRetry =
+                command.kind() == Kind.INITIALIZE
                         && before != null
-                        && wish.epoch() == before.progress.epoch();
-        if (taken && !isOld) {
+                        && proposed.epoch() == before.progress.epoch();
+        if (accepted && !isRetry) {
             if (command.kind() == Kind.DELETE) {
                 table.remove(command.key());
             } else {
-                table.put(command.key(), new Kept(command.leaderEpoch(), wish));
+                table.put(command.key(), new StoredProgress(command.leaderEpoch(), proposed));
             }
             changed.put(command.key(), true);
         }
-        return Applied.of(taken);
+        return Applied.of(accepted);
     }
 
     @Override
     public void publish(long appliedOffset) {
-        for (ShareKey key : changed.keySet()) {
-            Kept kept = table.get(key);
-            if (kept == null) {
+        for (ShareGroupPartition key : changed.keySet()) {
+            StoredProgress stored = table.get(key);
+            if (stored == null) {
                 views.remove(key);
             } else {
-                views.put(key, kept.progress);
+                views.put(key, stored.progress);
             }
         }
-        LongConsumer told = listener;
-        if (told != null) {
-            changed.keySet().forEach(key -> told.accept(key.partition()));
+        LongConsumer callback = listener;
+        if (callback != null) {
+            changed.keySet().forEach(key -> callback.accept(key.partition()));
         }
         changed.clear();
     }
@@ -100,7 +100,7 @@ public final class SharesMachine extends SmallMachine<ShareCommand, Boolean> {
     @Override
     void write(FieldWriter out) {
         out.number(table.size());
-        table.forEach((key, kept) -> ShareCommand.write(key, kept.leaderEpoch, kept.progress, out));
+        table.forEach((key, stored) -> ShareCommand.write(key, stored.leaderEpoch, stored.progress, out));
     }
 
     @Override
@@ -108,9 +108,9 @@ public final class SharesMachine extends SmallMachine<ShareCommand, Boolean> {
         table.keySet().forEach(key -> changed.put(key, true));
         table.clear();
         for (long left = in.number(); left > 0; left--) {
-            ShareCommand kept = ShareCommand.read(Kind.GO_ON, in);
-            table.put(kept.key(), new Kept(kept.leaderEpoch(), kept.progress()));
-            changed.put(kept.key(), true);
+            ShareCommand stored = ShareCommand.read(Kind.UPDATE, in);
+            table.put(stored.key(), new StoredProgress(stored.leaderEpoch(), stored.progress()));
+            changed.put(stored.key(), true);
         }
     }
 }

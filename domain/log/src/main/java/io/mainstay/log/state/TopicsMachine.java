@@ -12,17 +12,17 @@ import io.mainstay.log.api.TopicChange.Configure;
 import io.mainstay.log.api.TopicChange.Create;
 import io.mainstay.log.api.TopicChange.Delete;
 import io.mainstay.log.api.TopicChange.Grow;
-import io.mainstay.log.api.TopicOutcome;
-import io.mainstay.log.api.TopicOutcome.Done;
-import io.mainstay.log.api.TopicOutcome.Reason;
-import io.mainstay.log.api.TopicOutcome.Refused;
+import io.mainstay.log.api.TopicChangeOutcome;
+import io.mainstay.log.api.TopicChangeOutcome.Done;
+import io.mainstay.log.api.TopicChangeOutcome.Reason;
+import io.mainstay.log.api.TopicChangeOutcome.Rejected;
 import io.mainstay.log.api.TopicView;
 import io.mainstay.log.api.TopicsView;
-import io.mainstay.log.command.TopicCommand;
-import io.mainstay.log.command.TopicCommand.Change;
-import io.mainstay.log.command.TopicCommand.LegacyChange;
-import io.mainstay.log.command.TopicCommand.MarkArrivals;
-import io.mainstay.log.command.TopicCommandCodec;
+import io.mainstay.log.command.TopicMetadataCommand;
+import io.mainstay.log.command.TopicMetadataCommand.Change;
+import io.mainstay.log.command.TopicMetadataCommand.LegacyChange;
+import io.mainstay.log.command.TopicMetadataCommand.MarkArrivals;
+import io.mainstay.log.command.TopicMetadataCommandCodec;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /// Topics in `meta`: what there is, with which settings, and which raft group holds which partition.
-public final class TopicsMachine implements StateMachine<TopicCommand, TopicOutcome> {
+public final class TopicsMachine implements StateMachine<TopicMetadataCommand, TopicChangeOutcome> {
 
     private static final int LEGACY_SNAPSHOT = 1;
 
@@ -62,10 +62,10 @@ public final class TopicsMachine implements StateMachine<TopicCommand, TopicOutc
     }
 
     /// What would become of a command now. Any thread.
-    public TopicOutcome tried(TopicCommand command) {
+    public TopicChangeOutcome dryRun(TopicMetadataCommand command) {
         TopicsMachine copy = new TopicsMachine(() -> new SlotMap(1));
-        TopicsView now = view;
-        now.all().forEach(copy::put);
+        TopicsView current = view;
+        current.all().forEach(copy::put);
         return copy.apply(0, 0, command).reply();
     }
 
@@ -80,23 +80,23 @@ public final class TopicsMachine implements StateMachine<TopicCommand, TopicOutc
     }
 
     @Override
-    public TopicCommand decode(int version, ByteBuffer command) {
-        return TopicCommandCodec.decode(version, command);
+    public TopicMetadataCommand decode(int version, ByteBuffer command) {
+        return TopicMetadataCommandCodec.decode(version, command);
     }
 
     @Override
-    public Applied<TopicOutcome> apply(long offset, long timeMs, TopicCommand command) {
-        TopicOutcome outcome =
+    public Applied<TopicChangeOutcome> apply(long offset, long timeMs, TopicMetadataCommand command) {
+        TopicChangeOutcome outcome =
                 switch (command) {
                     case Change(UUID id, TopicChange change) -> change(id, change, false);
                     case LegacyChange(UUID id, TopicChange change) -> change(id, change, true);
-                    case MarkArrivals marks -> mark(marks);
+                    case MarkArrivals marks -> markArrivals(marks);
                 };
         changed |= outcome instanceof Done;
         return Applied.of(outcome);
     }
 
-    private TopicOutcome change(UUID id, TopicChange change, boolean legacy) {
+    private TopicChangeOutcome change(UUID id, TopicChange change, boolean legacy) {
         return switch (change) {
             case Create create -> create(id, create, legacy);
             case Delete(String name) -> {
@@ -108,45 +108,45 @@ public final class TopicsMachine implements StateMachine<TopicCommand, TopicOutc
         };
     }
 
-    private TopicOutcome mark(MarkArrivals command) {
+    private TopicChangeOutcome markArrivals(MarkArrivals command) {
         TopicView topic = topics.get(command.name());
         if (topic == null || !topic.id().equals(command.id())) {
             return notFound(command.name());
         }
-        Map<Integer, ArrivalMark> marks = new TreeMap<>(topic.arrivals());
+        Map<Integer, ArrivalMark> marks = new TreeMap<>(topic.arrivalMarks());
         marks.putAll(command.marks());
         return put(
                 new TopicView(
                         topic.name(),
                         topic.id(),
                         topic.number(),
-                        topic.groups(),
+                        topic.raftGroups(),
                         topic.settings(),
                         topic.legacy(),
                         Collections.unmodifiableMap(marks)));
     }
 
-    private static Refused notFound(String name) {
-        return new Refused(Reason.NOT_FOUND, "there is no topic '" + name + "'");
+    private static Rejected notFound(String name) {
+        return new Rejected(Reason.NOT_FOUND, "there is no topic '" + name + "'");
     }
 
-    private TopicOutcome create(UUID id, Create wish, boolean legacy) {
-        if (topics.containsKey(wish.name())) {
-            return new Refused(Reason.EXISTS, "the topic '" + wish.name() + "' exists");
+    private TopicChangeOutcome create(UUID id, Create request, boolean legacy) {
+        if (topics.containsKey(request.name())) {
+            return new Rejected(Reason.EXISTS, "the topic '" + request.name() + "' exists");
         }
         return put(
                 new TopicView(
-                        wish.name(),
+                        request.name(),
                         id,
                         ++created,
-                        placed(wish.name(), List.of(), wish.partitions()),
-                        sorted(wish.settings()),
+                        assignRaftGroups(request.name(), List.of(), request.partitions()),
+                        sorted(request.settings()),
                         legacy,
                         Map.of()));
     }
 
     /// Partitions of a topic follow each other in the slots, so that they lie in as many groups as there are.
-    private List<Integer> placed(String topic, List<Integer> before, int partitions) {
+    private List<Integer> assignRaftGroups(String topic, List<Integer> before, int partitions) {
         List<Integer> groups = new ArrayList<>(before);
         SlotMap map = slots.get();
         int first = SlotMap.slotOf("topics", topic);
@@ -160,13 +160,13 @@ public final class TopicsMachine implements StateMachine<TopicCommand, TopicOutc
         return Collections.unmodifiableMap(new TreeMap<>(settings));
     }
 
-    private TopicOutcome grow(String name, int partitions) {
+    private TopicChangeOutcome grow(String name, int partitions) {
         TopicView topic = topics.get(name);
         if (topic == null) {
             return notFound(name);
         }
         if (partitions <= topic.partitions()) {
-            return new Refused(
+            return new Rejected(
                     Reason.BAD_PARTITIONS,
                     "the topic '%s' has %d partitions; %d would not be more"
                             .formatted(name, topic.partitions(), partitions));
@@ -176,19 +176,19 @@ public final class TopicsMachine implements StateMachine<TopicCommand, TopicOutc
                         name,
                         topic.id(),
                         topic.number(),
-                        placed(name, topic.groups(), partitions),
+                        assignRaftGroups(name, topic.raftGroups(), partitions),
                         topic.settings(),
                         topic.legacy(),
-                        topic.arrivals()));
+                        topic.arrivalMarks()));
     }
 
-    private TopicOutcome configure(Configure wish, boolean legacy) {
-        TopicView topic = topics.get(wish.name());
+    private TopicChangeOutcome configure(Configure request, boolean legacy) {
+        TopicView topic = topics.get(request.name());
         if (topic == null) {
-            return notFound(wish.name());
+            return notFound(request.name());
         }
         Map<String, String> settings = new TreeMap<>(topic.settings());
-        wish.settings()
+        request.settings()
                 .forEach(
                         (key, value) -> {
                             if (value == null) {
@@ -202,10 +202,10 @@ public final class TopicsMachine implements StateMachine<TopicCommand, TopicOutc
                         topic.name(),
                         topic.id(),
                         topic.number(),
-                        topic.groups(),
+                        topic.raftGroups(),
                         sorted(settings),
                         legacy && topic.legacy(),
-                        topic.arrivals()));
+                        topic.arrivalMarks()));
     }
 
     private Done put(TopicView topic) {
@@ -237,12 +237,12 @@ public final class TopicsMachine implements StateMachine<TopicCommand, TopicOutc
             out.number(topic.id().getMostSignificantBits());
             out.number(topic.id().getLeastSignificantBits());
             out.number(topic.number()).number(topic.partitions());
-            topic.groups().forEach(out::number);
+            topic.raftGroups().forEach(out::number);
             out.number(topic.settings().size());
             topic.settings().forEach((key, value) -> out.text(key).text(value));
             if (extended) {
                 out.number(topic.legacy() ? 1 : 0);
-                TopicCommandCodec.writeMarks(topic.arrivals(), out);
+                TopicMetadataCommandCodec.writeMarks(topic.arrivalMarks(), out);
             }
         }
         return out.finish();
@@ -271,7 +271,7 @@ public final class TopicsMachine implements StateMachine<TopicCommand, TopicOutc
             }
             boolean legacy = version == LEGACY_SNAPSHOT || in.number() == 1;
             Map<Integer, ArrivalMark> marks =
-                    version == LEGACY_SNAPSHOT ? Map.of() : TopicCommandCodec.readMarks(in);
+                    version == LEGACY_SNAPSHOT ? Map.of() : TopicMetadataCommandCodec.readMarks(in);
             put(
                     new TopicView(
                             name,
@@ -293,7 +293,7 @@ public final class TopicsMachine implements StateMachine<TopicCommand, TopicOutc
     @Override
     public int writtenVersion() {
         return topics.values().stream()
-                        .allMatch(topic -> topic.legacy() && topic.arrivals().isEmpty())
+                        .allMatch(topic -> topic.legacy() && topic.arrivalMarks().isEmpty())
                 ? LEGACY_SNAPSHOT
                 : SNAPSHOT_VERSION;
     }

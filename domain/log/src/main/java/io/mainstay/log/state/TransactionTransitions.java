@@ -1,18 +1,18 @@
 package io.mainstay.log.state;
 
 import io.mainstay.log.api.ProducerTransactions.Done;
-import io.mainstay.log.api.ProducerTransactions.Ending;
+import io.mainstay.log.api.ProducerTransactions.EndReason;
 import io.mainstay.log.api.ProducerTransactions.Outcome;
 import io.mainstay.log.api.ProducerTransactions.Producer;
 import io.mainstay.log.api.ProducerTransactions.Reason;
-import io.mainstay.log.api.ProducerTransactions.Refused;
+import io.mainstay.log.api.ProducerTransactions.Rejected;
 import io.mainstay.log.api.ProducerTransactions.State;
-import io.mainstay.log.command.TransactionCommand.Complete;
-import io.mainstay.log.command.TransactionCommand.Decide;
-import io.mainstay.log.command.TransactionCommand.Enlist;
-import io.mainstay.log.command.TransactionCommand.Expire;
-import io.mainstay.log.command.TransactionCommand.Initialize;
-import io.mainstay.log.view.TransactionView;
+import io.mainstay.log.command.ProducerTransactionCommand.Complete;
+import io.mainstay.log.command.ProducerTransactionCommand.Decide;
+import io.mainstay.log.command.ProducerTransactionCommand.Enlist;
+import io.mainstay.log.command.ProducerTransactionCommand.Expire;
+import io.mainstay.log.command.ProducerTransactionCommand.Initialize;
+import io.mainstay.log.view.ProducerTransactionView;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +30,9 @@ final class TransactionTransitions {
     private static final int NUMBERS_PER_MS = 1_000;
 
     /// @param next the new state; `null` if nothing changes
-    record Transition(@Nullable TransactionView next, Outcome reply) {
+    record Transition(@Nullable ProducerTransactionView next, Outcome reply) {
 
-        static Transition to(TransactionView next) {
+        static Transition to(ProducerTransactionView next) {
             return new Transition(next, new Done(next.nextProducer()));
         }
 
@@ -40,146 +40,146 @@ final class TransactionTransitions {
             return new Transition(null, new Done(producer));
         }
 
-        static Transition refused(Reason reason) {
-            return new Transition(null, new Refused(reason));
+        static Transition rejected(Reason reason) {
+            return new Transition(null, new Rejected(reason));
         }
 
         /// Rejects a producer that is not the current one of its transactional id.
-        static Transition stale(@Nullable TransactionView now, Producer producer) {
-            return refused(TransactionView.rejection(now, producer));
+        static Transition stale(@Nullable ProducerTransactionView current, Producer producer) {
+            return rejected(ProducerTransactionView.rejection(current, producer));
         }
     }
 
     private TransactionTransitions() {}
 
-    static Transition initialize(long timeMs, @Nullable TransactionView now, Initialize init) {
-        if (now == null) {
-            return initialized(timeMs, init, new Producer(init.fresh(), (short) 0), 0);
+    static Transition initialize(long timeMs, @Nullable ProducerTransactionView current, Initialize init) {
+        if (current == null) {
+            return initialized(timeMs, init, new Producer(init.spareId(), (short) 0), 0);
         }
-        Producer known = init.known();
-        if (!known.equals(Producer.NONE) && !known.equals(now.producer())) {
-            if (!known.equals(now.previous())) {
-                return Transition.refused(Reason.FENCED);
+        Producer expected = init.expected();
+        if (!expected.equals(Producer.NONE) && !expected.equals(current.producer())) {
+            if (!expected.equals(current.previous())) {
+                return Transition.rejected(Reason.FENCED);
             }
-            return now.state() == State.EMPTY
-                    ? Transition.unchanged(now.producer())
-                    : Transition.refused(Reason.BUSY);
+            return current.state() == State.EMPTY
+                    ? Transition.unchanged(current.producer())
+                    : Transition.rejected(Reason.BUSY);
         }
-        return switch (now.state()) {
+        return switch (current.state()) {
             case EMPTY ->
-                    initialized(timeMs, init, next(now.producer(), init.fresh()), now.number());
+                    initialized(timeMs, init, next(current.producer(), init.spareId()), current.number());
             case OPEN ->
                     new Transition(
                             decided(
                                     timeMs,
-                                    bumped(now, known, init.fresh()),
+                                    bumped(current, expected, init.spareId()),
                                     false,
-                                    Ending.REPLACED),
-                            new Refused(Reason.BUSY));
-            case COMMITTING, ABORTING -> Transition.refused(Reason.BUSY);
+                                    EndReason.REPLACED),
+                            new Rejected(Reason.BUSY));
+            case COMMITTING, ABORTING -> Transition.rejected(Reason.BUSY);
         };
     }
 
     private static Transition initialized(
             long timeMs, Initialize init, Producer producer, long number) {
         return Transition.to(
-                TransactionView.initialized(
+                ProducerTransactionView.initialized(
                         init.name(),
                         producer,
                         init.timeoutMs(),
                         timeMs,
-                        init.known(),
+                        init.expected(),
                         number,
-                        Ending.NONE));
+                        EndReason.NONE));
     }
 
-    static Transition enlist(long timeMs, @Nullable TransactionView now, Enlist enlist) {
-        if (now == null || !now.producer().equals(enlist.producer())) {
-            return Transition.stale(now, enlist.producer());
+    static Transition enlist(long timeMs, @Nullable ProducerTransactionView current, Enlist enlist) {
+        if (current == null || !current.producer().equals(enlist.producer())) {
+            return Transition.stale(current, enlist.producer());
         }
-        if (now.state().isEnding()) {
-            return Transition.refused(Reason.BUSY);
+        if (current.state().isEnding()) {
+            return Transition.rejected(Reason.BUSY);
         }
-        TransactionView open =
-                now.state() == State.OPEN
-                        ? now
-                        : now.opened(timeMs, Producer.NONE, nextNumber(timeMs, now), Ending.NONE);
+        ProducerTransactionView open =
+                current.state() == State.OPEN
+                        ? current
+                        : current.opened(timeMs, Producer.NONE, nextNumber(timeMs, current), EndReason.NONE);
         return Transition.to(open.with(enlist.partitions(), enlist.groups()));
     }
 
-    static Transition decide(long timeMs, @Nullable TransactionView now, Decide decide) {
-        if (now != null && decide.bumpsEpoch() && isRetry(now, decide.producer())) {
-            if (decide.commit() == now.isCommit()) {
-                return Transition.unchanged(now.nextProducer());
+    static Transition decide(long timeMs, @Nullable ProducerTransactionView current, Decide decide) {
+        if (current != null && decide.bumpsEpoch() && isRetry(current, decide.producer())) {
+            if (decide.commit() == current.isCommit()) {
+                return Transition.unchanged(current.nextProducer());
             }
             // Kafka Streams recovers from being fenced, but shuts down on any other error.
-            return Transition.refused(
-                    now.ending() == Ending.TIMED_OUT ? Reason.FENCED : Reason.WRONG_STATE);
+            return Transition.rejected(
+                    current.endReason() == EndReason.TIMED_OUT ? Reason.FENCED : Reason.WRONG_STATE);
         }
-        if (now == null || !now.producer().equals(decide.producer())) {
-            return Transition.stale(now, decide.producer());
+        if (current == null || !current.producer().equals(decide.producer())) {
+            return Transition.stale(current, decide.producer());
         }
         if (!decide.bumpsEpoch()) {
-            if (now.state() == State.OPEN) {
-                return Transition.to(decided(timeMs, now, decide.commit(), Ending.REQUESTED));
+            if (current.state() == State.OPEN) {
+                return Transition.to(decided(timeMs, current, decide.commit(), EndReason.REQUESTED));
             }
-            return now.ending() != Ending.NONE && decide.commit() == now.isCommit()
-                    ? Transition.unchanged(now.producer())
-                    : Transition.refused(Reason.WRONG_STATE);
+            return current.endReason() != EndReason.NONE && decide.commit() == current.isCommit()
+                    ? Transition.unchanged(current.producer())
+                    : Transition.rejected(Reason.WRONG_STATE);
         }
-        if (now.state().isEnding()) {
-            return Transition.refused(Reason.FENCED);
+        if (current.state().isEnding()) {
+            return Transition.rejected(Reason.FENCED);
         }
-        if (now.state() == State.EMPTY && decide.commit()) {
-            return Transition.refused(Reason.WRONG_STATE);
+        if (current.state() == State.EMPTY && decide.commit()) {
+            return Transition.rejected(Reason.WRONG_STATE);
         }
         // An abort without an open transaction bumps the epoch too: a record may be in flight.
-        TransactionView bumped = bumped(now, now.producer(), decide.fresh());
-        TransactionView decided = decided(timeMs, bumped, decide.commit(), Ending.REQUESTED);
-        return Transition.to(now.state() == State.EMPTY ? decided.completed(timeMs) : decided);
+        ProducerTransactionView bumped = bumped(current, current.producer(), decide.spareId());
+        ProducerTransactionView decided = decided(timeMs, bumped, decide.commit(), EndReason.REQUESTED);
+        return Transition.to(current.state() == State.EMPTY ? decided.completed(timeMs) : decided);
     }
 
-    private static boolean isRetry(TransactionView now, Producer producer) {
+    private static boolean isRetry(ProducerTransactionView current, Producer producer) {
         return !producer.equals(Producer.NONE)
-                && producer.equals(now.previous())
-                && (now.ending() == Ending.REQUESTED || now.ending() == Ending.TIMED_OUT);
+                && producer.equals(current.previous())
+                && (current.endReason() == EndReason.REQUESTED || current.endReason() == EndReason.TIMED_OUT);
     }
 
-    static Transition expire(long timeMs, @Nullable TransactionView now, Expire expire) {
-        if (now == null || now.state() != State.OPEN || timeMs - now.sinceMs() <= now.timeoutMs()) {
-            return Transition.refused(Reason.WRONG_STATE);
+    static Transition expire(long timeMs, @Nullable ProducerTransactionView current, Expire expire) {
+        if (current == null || current.state() != State.OPEN || timeMs - current.sinceMs() <= current.timeoutMs()) {
+            return Transition.rejected(Reason.WRONG_STATE);
         }
-        TransactionView bumped = bumped(now, now.producer(), expire.fresh());
-        return Transition.to(decided(timeMs, bumped, false, Ending.TIMED_OUT));
+        ProducerTransactionView bumped = bumped(current, current.producer(), expire.spareId());
+        return Transition.to(decided(timeMs, bumped, false, EndReason.TIMED_OUT));
     }
 
-    static Transition complete(long timeMs, @Nullable TransactionView now, Complete complete) {
-        return now != null && now.state().isEnding() && now.number() == complete.number()
-                ? Transition.to(now.completed(timeMs))
+    static Transition complete(long timeMs, @Nullable ProducerTransactionView current, Complete complete) {
+        return current != null && current.state().isEnding() && current.number() == complete.number()
+                ? Transition.to(current.completed(timeMs))
                 : Transition.unchanged(Producer.NONE);
     }
 
-    private static TransactionView decided(
-            long timeMs, TransactionView now, boolean commit, Ending why) {
-        return now.decided(
-                timeMs, commit, now.number() == 0 ? nextNumber(timeMs, now) : now.number(), why);
+    private static ProducerTransactionView decided(
+            long timeMs, ProducerTransactionView current, boolean commit, EndReason reason) {
+        return current.decided(
+                timeMs, commit, current.number() == 0 ? nextNumber(timeMs, current) : current.number(), reason);
     }
 
     /// Follows the time, so numbers also increase after a restore from a backup.
-    private static long nextNumber(long timeMs, TransactionView now) {
-        return Math.max(now.number() + 1, timeMs * NUMBERS_PER_MS);
+    private static long nextNumber(long timeMs, ProducerTransactionView current) {
+        return Math.max(current.number() + 1, timeMs * NUMBERS_PER_MS);
     }
 
-    private static TransactionView bumped(TransactionView now, Producer previous, long fresh) {
-        Producer marked = now.producer().withNextEpoch();
-        Producer next = next(now.producer(), fresh);
-        return now.withProducer(marked, previous, next.equals(marked) ? Producer.NONE : next);
+    private static ProducerTransactionView bumped(ProducerTransactionView current, Producer previous, long spareId) {
+        Producer marked = current.producer().withNextEpoch();
+        Producer next = next(current.producer(), spareId);
+        return current.withProducer(marked, previous, next.equals(marked) ? Producer.NONE : next);
     }
 
     /// The next epoch, or a new id if the epochs are exhausted.
-    static Producer next(Producer producer, long fresh) {
+    static Producer next(Producer producer, long spareId) {
         return producer.epoch() >= MAX_EPOCH
-                ? new Producer(fresh, (short) 0)
+                ? new Producer(spareId, (short) 0)
                 : producer.withNextEpoch();
     }
 }

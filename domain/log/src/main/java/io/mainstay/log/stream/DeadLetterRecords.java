@@ -42,40 +42,40 @@ public final class DeadLetterRecords {
     /// @param found the records as they were stored, from the first one on; none: only their headers are written
     /// @param mostBytes of the batch: a record that is larger comes without its key and value
     public static Batch of(
-            Origin origin, List<DeadRecord> dead, StoredRecords found, long timeMs, int mostBytes) {
-        Map<Long, Entry> copies = new HashMap<>();
-        long known = found.bytes() == 0 ? Long.MAX_VALUE : found.next();
+            Origin origin, List<DeadRecord> dead, StoredRecords found, long timeMs, int maxBytes) {
+        Map<Long, Entry> originals = new HashMap<>();
+        long readEnd = found.bytes() == 0 ? Long.MAX_VALUE : found.nextOffset();
         try {
             if (found.bytes() > 0) {
-                RecordBatches.Read read =
-                        RecordBatches.from(dead.getFirst().offset(), found.copy(), List.of());
-                read.records().forEach(each -> copies.put(each.offset(), each));
-                known = Math.min(known, read.next());
+                RecordBatchCodec.Decoded read =
+                        RecordBatchCodec.decode(dead.getFirst().offset(), found.copy(), List.of());
+                read.records().forEach(each -> originals.put(each.offset(), each));
+                readEnd = Math.min(readEnd, read.next());
             }
         } catch (RuntimeException e) {
             LOG.warn("dead letters of {} come without the records: they cannot be read", origin, e);
         }
         List<Entry> letters = new ArrayList<>();
-        int left = mostBytes;
+        int left = maxBytes;
         for (DeadRecord each : dead) {
-            Entry letter = letter(origin, each, copies.get(each.offset()), timeMs);
-            if (bytes(letter) > mostBytes) {
+            Entry letter = letter(origin, each, originals.get(each.offset()), timeMs);
+            if (bytes(letter) > maxBytes) {
                 letter = letter(origin, each, null, timeMs);
             }
-            boolean fits = bytes(letter) <= left && each.offset() < known;
+            boolean fits = bytes(letter) <= left && each.offset() < readEnd;
             if (!fits && !letters.isEmpty()) {
                 break;
             }
             left -= bytes(letter);
             letters.add(letter);
         }
-        return new Batch(RecordBatches.of(letters), letters.size());
+        return new Batch(RecordBatchCodec.encode(letters), letters.size());
     }
 
-    private static Entry letter(Origin origin, DeadRecord dead, @Nullable Entry copy, long timeMs) {
+    private static Entry letter(Origin origin, DeadRecord dead, @Nullable Entry original, long timeMs) {
         List<Header> headers = new ArrayList<>();
-        if (copy != null) {
-            copy.headers().stream()
+        if (original != null) {
+            original.headers().stream()
                     .filter(each -> !each.name().startsWith(PREFIX))
                     .forEach(headers::add);
         }
@@ -83,7 +83,7 @@ public final class DeadLetterRecords {
         headers.add(header("partition", Integer.toString(origin.partition())));
         headers.add(header("offset", Long.toString(dead.offset())));
         headers.add(header("group", origin.group()));
-        headers.add(header("delivery.count", Integer.toString(dead.deliveries())));
+        headers.add(header("delivery.count", Integer.toString(dead.deliveryCount())));
         headers.add(
                 header(
                         "message",
@@ -93,8 +93,8 @@ public final class DeadLetterRecords {
         return new Entry(
                 0,
                 timeMs,
-                copy == null ? null : copy.key(),
-                copy == null ? null : copy.value(),
+                original == null ? null : original.key(),
+                original == null ? null : original.value(),
                 headers);
     }
 

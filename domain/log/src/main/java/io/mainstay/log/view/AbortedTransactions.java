@@ -10,20 +10,20 @@ import java.util.Objects;
 ///
 /// Versions share one array, which grows only beyond the end of the latest one. So an abort takes
 /// constant time, provided that [#with] is called on the latest version only.
-public final class AbortedTransactions extends AbstractList<Aborted> {
+public final class AbortedTransactions extends AbstractList<AbortedTransactionEntry> {
 
-    public static final AbortedTransactions NONE = new AbortedTransactions(new Aborted[0], 0, 0, 0);
+    public static final AbortedTransactions NONE = new AbortedTransactions(new AbortedTransactionEntry[0], 0, 0, 0);
 
     private static final int MIN_CAPACITY = 8;
 
-    private final Aborted[] shared;
+    private final AbortedTransactionEntry[] shared;
     private final int begin;
     private final int end;
 
     /// No transaction spans more offsets, which bounds a search.
     private final long maxSpan;
 
-    private AbortedTransactions(Aborted[] shared, int begin, int end, long maxSpan) {
+    private AbortedTransactions(AbortedTransactionEntry[] shared, int begin, int end, long maxSpan) {
         this.shared = shared;
         this.begin = begin;
         this.end = end;
@@ -31,13 +31,13 @@ public final class AbortedTransactions extends AbstractList<Aborted> {
     }
 
     /// Adds a transaction whose marker follows all others.
-    public AbortedTransactions with(Aborted next) {
+    public AbortedTransactions with(AbortedTransactionEntry next) {
         long span = Math.max(maxSpan, next.lastOffset() - next.firstOffset());
         if (end < shared.length) {
             shared[end] = next;
             return new AbortedTransactions(shared, begin, end + 1, span);
         }
-        Aborted[] larger =
+        AbortedTransactionEntry[] larger =
                 Arrays.copyOfRange(shared, begin, begin + Math.max(MIN_CAPACITY, 2 * size()));
         larger[size()] = next;
         return new AbortedTransactions(larger, 0, size() + 1, span);
@@ -52,8 +52,8 @@ public final class AbortedTransactions extends AbstractList<Aborted> {
     /// The transactions that may have records in a range of offsets.
     ///
     /// @param to exclusive
-    public List<Aborted> between(long from, long to) {
-        List<Aborted> found = new ArrayList<>();
+    public List<AbortedTransactionEntry> between(long from, long to) {
+        List<AbortedTransactionEntry> found = new ArrayList<>();
         for (int i = firstEndingFrom(from); i < end && shared[i].lastOffset() - maxSpan < to; i++) {
             if (shared[i].firstOffset() < to) {
                 found.add(shared[i]);
@@ -77,7 +77,7 @@ public final class AbortedTransactions extends AbstractList<Aborted> {
     }
 
     @Override
-    public Aborted get(int index) {
+    public AbortedTransactionEntry get(int index) {
         return shared[begin + Objects.checkIndex(index, size())];
     }
 

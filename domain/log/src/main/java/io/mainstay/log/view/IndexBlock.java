@@ -22,7 +22,7 @@ public record IndexBlock(
         long firstOffset,
         long endOffset,
         long firstAddress,
-        long newestMs,
+        long maxTimestampMs,
         long bytes,
         int crc,
         int count,
@@ -30,9 +30,9 @@ public record IndexBlock(
         long @Nullable [] longs) {
 
     /// Batches in a full one: 32 KiB.
-    public static final int BATCHES = 1024;
+    public static final int MAX_BATCHES = 1024;
 
-    public static final int LONGS = 4;
+    public static final int LONGS_PER_BATCH = 4;
 
     /// The longs; from the disk if they are not in the heap.
     ///
@@ -49,7 +49,7 @@ public record IndexBlock(
                         offset,
                         endOffset,
                         firstAddress,
-                        newestMs,
+                        maxTimestampMs,
                         bytes,
                         crc,
                         count,
@@ -57,10 +57,10 @@ public record IndexBlock(
                         longs);
     }
 
-    public static BatchPlace place(long[] longs, int index) {
-        int at = index * LONGS;
+    public static BatchLocation location(long[] longs, int index) {
+        int at = index * LONGS_PER_BATCH;
         long base = longs[at];
-        return new BatchPlace(
+        return new BatchLocation(
                 base,
                 base + (int) longs[at + 2],
                 longs[at + 1],
@@ -74,7 +74,7 @@ public record IndexBlock(
         int high = count - 1;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
-            if (longs[middle * LONGS] <= offset) {
+            if (longs[middle * LONGS_PER_BATCH] <= offset) {
                 low = middle;
             } else {
                 high = middle - 1;

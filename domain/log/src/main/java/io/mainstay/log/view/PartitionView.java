@@ -23,7 +23,7 @@ public record PartitionView(
         long start,
         long end,
         long stableEnd,
-        Compaction compaction,
+        CompactionProgress compaction,
         long[] epochs,
         AbortedTransactions aborted,
         IndexBlock[] full,
@@ -36,22 +36,22 @@ public record PartitionView(
     }
 
     /// Whether [#batches] from an offset on needs no disk.
-    public boolean isNear(long offset) {
+    public boolean isIndexedInHeap(long offset) {
         int block = blockOf(offset);
-        return block == blocks() || block(block).longs() != null;
+        return block == blockCount() || block(block).longs() != null;
     }
 
     /// The block with the first batch that has records from an offset on: compaction leaves gaps. Behind the last one if there is none.
     private int blockOf(long offset) {
-        int found = lastFrom(offset);
-        while (found < blocks() && block(found).endOffset() <= offset) {
+        int found = floorBlock(offset);
+        while (found < blockCount() && block(found).endOffset() <= offset) {
             found++;
         }
         return found;
     }
 
     /// The last block that begins at or before an offset, or the first one.
-    private int lastFrom(long offset) {
+    private int floorBlock(long offset) {
         if (full.length == 0 || (tail != null && tail.firstOffset() <= offset)) {
             return full.length;
         }
@@ -68,7 +68,7 @@ public record PartitionView(
         return low;
     }
 
-    private int blocks() {
+    private int blockCount() {
         return full.length + (tail == null ? 0 : 1);
     }
 
@@ -78,10 +78,10 @@ public record PartitionView(
 
     /// The batches of one block from the one with `offset` on, up to `endBefore` and `maxBytes`; the first one whatever its size. Reads from the disk unless
     /// [#isNear].
-    public List<BatchPlace> batches(long offset, long endBefore, int maxBytes) {
-        List<BatchPlace> found = new ArrayList<>();
+    public List<BatchLocation> batches(long offset, long endBefore, int maxBytes) {
+        List<BatchLocation> found = new ArrayList<>();
         int index = blockOf(offset);
-        if (index == blocks() || offset >= endBefore) {
+        if (index == blockCount() || offset >= endBefore) {
             return found;
         }
         IndexBlock block = block(index);
@@ -89,38 +89,38 @@ public record PartitionView(
         long from = Math.max(offset, block.firstOffset());
         long bytes = 0;
         for (int i = IndexBlock.find(longs, block.count(), from); i < block.count(); i++) {
-            BatchPlace place = IndexBlock.place(longs, i);
-            if (place.lastOffset() < from) {
+            BatchLocation location = IndexBlock.location(longs, i);
+            if (location.lastOffset() < from) {
                 continue;
             }
-            bytes += place.bytes();
-            if (place.baseOffset() >= endBefore || (!found.isEmpty() && bytes > maxBytes)) {
+            bytes += location.bytes();
+            if (location.baseOffset() >= endBefore || (!found.isEmpty() && bytes > maxBytes)) {
                 break;
             }
-            found.add(place);
+            found.add(location);
         }
         return found;
     }
 
     /// The first batch with a record of that time or later; `null` if there is none. May read from the disk.
-    public @Nullable BatchPlace since(long timeMs) {
-        return since(timeMs, start);
+    public @Nullable BatchLocation firstBatchSince(long timeMs) {
+        return firstBatchSince(timeMs, start);
     }
 
     /// As [#since(long)], among the batches that have an offset from `offset` on.
-    public @Nullable BatchPlace since(long timeMs, long offset) {
+    public @Nullable BatchLocation firstBatchSince(long timeMs, long offset) {
         long from = Math.max(start, offset);
-        for (int b = 0; b < blocks(); b++) {
+        for (int b = 0; b < blockCount(); b++) {
             IndexBlock block = block(b);
-            if (block.newestMs() < timeMs || block.endOffset() <= from) {
+            if (block.maxTimestampMs() < timeMs || block.endOffset() <= from) {
                 continue;
             }
             long[] longs = block.read(store);
             for (int i = 0; i < block.count(); i++) {
-                BatchPlace place = IndexBlock.place(longs, i);
-                if (place.newestMs() >= timeMs
-                        && place.lastOffset() >= Math.max(from, block.firstOffset())) {
-                    return place;
+                BatchLocation location = IndexBlock.location(longs, i);
+                if (location.maxTimestampMs() >= timeMs
+                        && location.lastOffset() >= Math.max(from, block.firstOffset())) {
+                    return location;
                 }
             }
         }
@@ -128,26 +128,26 @@ public record PartitionView(
     }
 
     /// The batch with the newest time, of several the first; `null` if there is none. May read from the disk.
-    public @Nullable BatchPlace newest() {
+    public @Nullable BatchLocation batchWithMaxTimestamp() {
         long newest = Long.MIN_VALUE;
-        for (int b = 0; b < blocks(); b++) {
-            newest = Math.max(newest, block(b).newestMs());
+        for (int b = 0; b < blockCount(); b++) {
+            newest = Math.max(newest, block(b).maxTimestampMs());
         }
-        BatchPlace found = blocks() == 0 ? null : since(newest);
+        BatchLocation found = blockCount() == 0 ? null : firstBatchSince(newest);
         // A block goes on telling the time of records that are gone.
-        return found == null && start < end ? newestOfAll() : found;
+        return found == null && start < end ? scanForMaxTimestamp() : found;
     }
 
-    private @Nullable BatchPlace newestOfAll() {
-        BatchPlace newest = null;
-        for (int b = 0; b < blocks(); b++) {
+    private @Nullable BatchLocation scanForMaxTimestamp() {
+        BatchLocation newest = null;
+        for (int b = 0; b < blockCount(); b++) {
             IndexBlock block = block(b);
             long[] longs = block.read(store);
             for (int i = 0; i < block.count(); i++) {
-                BatchPlace place = IndexBlock.place(longs, i);
-                if (place.lastOffset() >= shownFrom(block)
-                        && (newest == null || place.newestMs() > newest.newestMs())) {
-                    newest = place;
+                BatchLocation location = IndexBlock.location(longs, i);
+                if (location.lastOffset() >= firstVisibleOffset(block)
+                        && (newest == null || location.maxTimestampMs() > newest.maxTimestampMs())) {
+                    newest = location;
                 }
             }
         }
@@ -155,50 +155,50 @@ public record PartitionView(
     }
 
     /// The newest batch, without the disk; `null` if there is none.
-    public @Nullable BatchPlace last() {
+    public @Nullable BatchLocation lastBatch() {
         IndexBlock block = tail != null || full.length == 0 ? tail : full[full.length - 1];
         return block == null || start == end || block.longs() == null
                 ? null
-                : IndexBlock.place(block.longs(), block.count() - 1);
+                : IndexBlock.location(block.longs(), block.count() - 1);
     }
 
     /// Where records are cut off that are too old or too much: the offset that is to be the oldest then. May read from the disk.
     ///
     /// @param keptFromMs older batches go; [Long#MIN_VALUE]: none for its age
     /// @param keptBytes at least so many stay; negative: all
-    public long startAfterRetention(long keptFromMs, long keptBytes) {
+    public long startAfterRetention(long cutoffMs, long retentionBytes) {
         long left = bytes();
-        long kept = start;
-        for (int b = 0; b < blocks(); b++) {
+        long newStart = start;
+        for (int b = 0; b < blockCount(); b++) {
             IndexBlock block = block(b);
-            boolean whole =
-                    block.newestMs() < keptFromMs
-                            || (keptBytes >= 0 && left - block.bytes() >= keptBytes);
-            if (whole && block.firstOffset() >= start) {
+            boolean wholeBlockExpired =
+                    block.maxTimestampMs() < cutoffMs
+                            || (retentionBytes >= 0 && left - block.bytes() >= retentionBytes);
+            if (wholeBlockExpired && block.firstOffset() >= start) {
                 left -= block.bytes();
-                kept = block.endOffset();
+                newStart = block.endOffset();
                 continue;
             }
             long[] longs = block.read(store);
             for (int i = 0; i < block.count(); i++) {
-                BatchPlace place = IndexBlock.place(longs, i);
-                if (place.lastOffset() < shownFrom(block)) {
+                BatchLocation location = IndexBlock.location(longs, i);
+                if (location.lastOffset() < firstVisibleOffset(block)) {
                     continue;
                 }
-                boolean goes =
-                        place.newestMs() < keptFromMs
-                                || (keptBytes >= 0 && left - place.bytes() >= keptBytes);
-                if (!goes) {
-                    return kept;
+                boolean expired =
+                        location.maxTimestampMs() < cutoffMs
+                                || (retentionBytes >= 0 && left - location.bytes() >= retentionBytes);
+                if (!expired) {
+                    return newStart;
                 }
-                left -= place.bytes();
-                kept = place.lastOffset() + 1;
+                left -= location.bytes();
+                newStart = location.lastOffset() + 1;
             }
         }
-        return kept;
+        return newStart;
     }
 
-    private long shownFrom(IndexBlock block) {
+    private long firstVisibleOffset(IndexBlock block) {
         return Math.max(start, block.firstOffset());
     }
 
@@ -237,7 +237,7 @@ public record PartitionView(
     }
 
     /// Transactions that were given up and have records between two offsets.
-    public List<Aborted> abortedBetween(long from, long to) {
+    public List<AbortedTransactionEntry> abortedBetween(long from, long to) {
         return aborted.between(from, to);
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.log.api.AppendOutcome.Reason;
 import io.mainstay.log.api.AppendOutcome.RecordError;
-import io.mainstay.log.api.AppendOutcome.Refused;
+import io.mainstay.log.api.AppendOutcome.Rejected;
 import io.mainstay.log.batch.BatchValidator.Invalid;
 import io.mainstay.log.batch.BatchValidator.Result;
 import io.mainstay.log.batch.BatchValidator.Valid;
@@ -96,14 +96,14 @@ class BatchValidatorTest {
     }
 
     private static Result validate(ByteBuffer batch, BatchPolicy policy) {
-        Refused refused = BatchRules.refusal(batch, policy.maxBatchBytes());
-        return refused == null ? BatchValidator.validate(batch, policy, NOW) : new Invalid(refused);
+        Rejected rejected = BatchRules.validate(batch, policy.maxBatchBytes());
+        return rejected == null ? BatchValidator.validate(batch, policy, NOW) : new Invalid(rejected);
     }
 
-    private static Refused rejected(ByteBuffer batch, BatchPolicy policy) {
+    private static Rejected rejected(ByteBuffer batch, BatchPolicy policy) {
         Result result = validate(batch, policy);
         assertThat(result).isInstanceOf(Invalid.class);
-        return ((Invalid) result).refusal();
+        return ((Invalid) result).rejection();
     }
 
     private static RecordBatch stored(ByteBuffer batch, BatchPolicy policy) {
@@ -146,7 +146,7 @@ class BatchValidatorTest {
     void aMissingOrWrongMaximumTimestampIsCorrected(CompressionType codec) {
         for (long wrong : new long[] {-1, 5, Long.MAX_VALUE}) {
             SimpleRecord[] records = records(new Random(2), 5, 10);
-            ByteBuffer batch = batch(codec, records).putLong(BatchHeader.NEWEST_MS_AT, wrong);
+            ByteBuffer batch = batch(codec, records).putLong(BatchHeader.MAX_TIMESTAMP_AT, wrong);
 
             assertThat(consumed(stored(sealed(batch), DEFAULT))).containsExactly(records);
         }
@@ -185,7 +185,7 @@ class BatchValidatorTest {
     void headersAreCheckedWithKafkasErrors() {
         SimpleRecord record = new SimpleRecord(NOW, null, new byte[9]);
         ByteBuffer flipped = batch(CompressionType.NONE, record).put(70, (byte) 1);
-        assertThat(rejected(flipped, DEFAULT).reason()).isEqualTo(Reason.BROKEN);
+        assertThat(rejected(flipped, DEFAULT).reason()).isEqualTo(Reason.CORRUPT);
 
         for (ByteBuffer batch :
                 List.of(
@@ -199,17 +199,17 @@ class BatchValidatorTest {
     }
 
     @Test
-    void recordsWithoutKeysOrOutsideTheTimestampBoundsAreNamed() {
+    void recordsWithoutKeysOrOutsideTheTimestampBoundsAreReported() {
         BatchPolicy strict = new BatchPolicy(MAX_BYTES, 1000, true, false, 10, 20, null);
         byte[] key = {1};
-        Refused keys =
+        Rejected keys =
                 rejected(
                         batch(
                                 CompressionType.LZ4,
                                 new SimpleRecord(NOW, key, key),
                                 new SimpleRecord(NOW, null, key)),
                         strict);
-        Refused times =
+        Rejected times =
                 rejected(
                         batch(
                                 CompressionType.NONE,

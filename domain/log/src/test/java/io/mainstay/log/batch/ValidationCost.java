@@ -97,7 +97,7 @@ public final class ValidationCost {
         }
         ByteBuffer batch =
                 MemoryRecords.withRecords(Compression.of(codec).build(), records).buffer();
-        Check.that(BatchRules.refusal(batch, POLICY.maxBatchBytes()) == null, "a valid header");
+        Check.that(BatchRules.validate(batch, POLICY.maxBatchBytes()) == null, "a valid header");
         return codec == CompressionType.NONE
                 ? ByteBuffer.allocateDirect(batch.remaining()).put(batch).flip()
                 : batch;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.log.api.AppendOutcome;
 import io.mainstay.log.api.AppendOutcome.Stored;
-import io.mainstay.log.command.LogCommand.TransactionEnd;
-import io.mainstay.log.command.LogCommandCodec;
+import io.mainstay.log.command.PartitionCommand.TransactionEnd;
+import io.mainstay.log.command.PartitionCommandCodec;
 import io.mainstay.log.rules.BatchRules;
-import io.mainstay.log.state.LogMachine;
-import io.mainstay.log.view.BatchPlace;
+import io.mainstay.log.state.PartitionsMachine;
+import io.mainstay.log.view.BatchLocation;
 import io.mainstay.log.view.PartitionView;
 
 import org.apache.kafka.common.compress.Compression;
@@ -38,37 +38,37 @@ import java.util.TreeMap;
 class CompactionPassTest {
 
     private static final long PARTITION = 7;
-    private static final long DELETION_MS = 1_000;
-    private static final long KEY_BYTES = 1 << 16;
+    private static final long DELETE_RETENTION_MS = 1_000;
+    private static final long OFFSET_MAP_BYTES = 1 << 16;
 
-    private final Map<Long, ByteBuffer> bodies = new HashMap<>();
-    private LogMachine machine = new LogMachine(BlockStore.NONE);
+    private final Map<Long, ByteBuffer> payloads = new HashMap<>();
+    private PartitionsMachine machine = new PartitionsMachine(BlockStore.NONE);
     private long address;
     private long applied;
     private long nowMs = 10_000;
 
     /// What a reader of committed records should find at the end: the newest offset of each key, and its value.
-    private record Newest(long offset, @Nullable String value) {}
+    private record LatestValue(long offset, @Nullable String value) {}
 
-    private final TreeMap<String, Newest> expected = new TreeMap<>();
+    private final TreeMap<String, LatestValue> expected = new TreeMap<>();
 
     CompactionPassTest() {
-        apply(LogCommandCodec.open(PARTITION));
+        apply(PartitionCommandCodec.open(PARTITION));
     }
 
     private AppendOutcome apply(ByteBuffer command) {
         ByteBuffer whole = command.duplicate();
         for (int head :
-                new int[] {LogCommandCodec.APPEND_BYTES, LogCommandCodec.APPEND_BYTES - 1}) {
+                new int[] {PartitionCommandCodec.APPEND_BYTES, PartitionCommandCodec.APPEND_BYTES - 1}) {
             if (whole.remaining() > head) {
-                bodies.put(address + head, whole.slice(head, whole.remaining() - head));
+                payloads.put(address + head, whole.slice(head, whole.remaining() - head));
             }
         }
         AppendOutcome outcome =
                 machine.apply(
                                 ++applied,
                                 nowMs,
-                                machine.decode(LogCommandCodec.LEVEL, command, address))
+                                machine.decode(PartitionCommandCodec.LEVEL, command, address))
                         .reply();
         address += command.remaining();
         machine.publish(applied);
@@ -76,7 +76,7 @@ class CompactionPassTest {
     }
 
     private long append(MemoryRecords records, TransactionEnd end) {
-        AppendOutcome outcome = apply(LogCommandCodec.append(PARTITION, 1, end, records.buffer()));
+        AppendOutcome outcome = apply(PartitionCommandCodec.append(PARTITION, 1, end, records.buffer()));
         return ((Stored) outcome).baseOffset();
     }
 
@@ -84,26 +84,26 @@ class CompactionPassTest {
         return Objects.requireNonNull(machine.partition(PARTITION));
     }
 
-    private boolean compact(long most, long keyBytes) {
+    private boolean compact(long limit, long offsetMapBytes) {
         PartitionView view = view();
-        Sieve sieve = new Sieve(new NewestOffsets(keyBytes), view.aborted(), nowMs, DELETION_MS);
+        CompactionFilter sieve = new CompactionFilter(new KeyOffsetMap(offsetMapBytes), view.aborted(), nowMs, DELETE_RETENTION_MS);
         try {
-            return new CompactionPass(view, new Steps(), sieve).run(most);
+            return new CompactionPass(view, new MachineStorage(), sieve).run(limit);
         } catch (IOException e) {
             throw new AssertionError(e);
         }
     }
 
-    private long mostOffset() {
-        BatchPlace last = view().last();
+    private long limitOffset() {
+        BatchLocation last = view().lastBatch();
         return last == null ? 0 : Math.min(view().stableEnd(), last.baseOffset());
     }
 
-    private class Steps implements CompactionPass.Log {
+    private class MachineStorage implements CompactionPass.Storage {
 
         @Override
-        public ByteBuffer read(BatchPlace place) {
-            return body(place);
+        public ByteBuffer read(BatchLocation location) {
+            return payload(location);
         }
 
         @Override
@@ -126,10 +126,10 @@ class CompactionPassTest {
         }
     }
 
-    private ByteBuffer body(BatchPlace place) {
-        ByteBuffer body = Objects.requireNonNull(bodies.get(place.address()));
-        assertThat(body.remaining()).isEqualTo(place.bytes());
-        return body;
+    private ByteBuffer payload(BatchLocation location) {
+        ByteBuffer payload = Objects.requireNonNull(payloads.get(location.address()));
+        assertThat(payload.remaining()).isEqualTo(location.bytes());
+        return payload;
     }
 
     /// All records from an offset on, as somebody reads them who asks for a few at a time.
@@ -138,24 +138,24 @@ class CompactionPassTest {
         PartitionView view = view();
         long at = from;
         while (at < view.end()) {
-            List<BatchPlace> places = view.batches(at, view.end(), 200);
-            if (places.isEmpty()) {
+            List<BatchLocation> locations = view.batches(at, view.end(), 200);
+            if (locations.isEmpty()) {
                 break;
             }
-            for (BatchPlace place : places) {
-                ByteBuffer stored = body(place);
+            for (BatchLocation location : locations) {
+                ByteBuffer stored = payload(location);
                 ByteBuffer batch = ByteBuffer.allocate(stored.remaining());
-                batch.put(stored.duplicate()).flip().putLong(0, place.baseOffset());
+                batch.put(stored.duplicate()).flip().putLong(0, location.baseOffset());
                 for (RecordBatch records : MemoryRecords.readableRecords(batch).batches()) {
                     assertThat(records.isValid()).isTrue();
-                    assertThat(records.lastOffset()).isEqualTo(place.lastOffset());
+                    assertThat(records.lastOffset()).isEqualTo(location.lastOffset());
                     assertThat(records.lastOffset()).isGreaterThanOrEqualTo(at);
                     if (!records.isControlBatch()) {
                         records.forEach(record -> found.put(record.offset(), record));
                     }
                 }
             }
-            at = places.getLast().lastOffset() + 1;
+            at = locations.getLast().lastOffset() + 1;
         }
         return found;
     }
@@ -172,26 +172,26 @@ class CompactionPassTest {
     }
 
     @Test
-    void readersFindTheNewestRecordOfEachKey() {
+    void consumersFindTheLatestRecordOfEachKey() {
         Random random = new Random(5);
         for (int round = 0; round < 12; round++) {
             for (int i = 0; i < 120; i++) {
-                somebodyWrites(random);
+                writeRandomBatch(random);
             }
             if (round % 4 == 3) {
                 restore();
             }
             // A table for 40 keys makes several passes of what 60 keys need.
-            compact(mostOffset(), random.nextBoolean() ? KEY_BYTES : 54 * 24);
+            compact(limitOffset(), random.nextBoolean() ? OFFSET_MAP_BYTES : 54 * 24);
             check();
         }
-        while (compact(mostOffset(), KEY_BYTES)) {
+        while (compact(limitOffset(), OFFSET_MAP_BYTES)) {
             check();
         }
         assertThat(read(0).size()).isLessThan(expected.size() + 10);
     }
 
-    private void somebodyWrites(Random random) {
+    private void writeRandomBatch(Random random) {
         int kind = random.nextInt(10);
         List<SimpleRecord> records = new ArrayList<>();
         for (int left = 1 + random.nextInt(4); left > 0; left--) {
@@ -203,7 +203,7 @@ class CompactionPassTest {
         SimpleRecord[] all = records.toArray(SimpleRecord[]::new);
         if (kind > 2) {
             Compression how = random.nextBoolean() ? Compression.NONE : Compression.gzip().build();
-            wrote(append(MemoryRecords.withRecords(how, all), TransactionEnd.NONE), records);
+            expectWritten(append(MemoryRecords.withRecords(how, all), TransactionEnd.NONE), records);
             return;
         }
         long producer = applied + 1;
@@ -220,16 +220,16 @@ class CompactionPassTest {
                                 commit ? ControlRecordType.COMMIT : ControlRecordType.ABORT, 0)),
                 commit ? TransactionEnd.COMMIT : TransactionEnd.ABORT);
         if (commit) {
-            wrote(base, records);
+            expectWritten(base, records);
         }
     }
 
-    private void wrote(long base, List<SimpleRecord> records) {
+    private void expectWritten(long base, List<SimpleRecord> records) {
         for (int i = 0; i < records.size(); i++) {
             SimpleRecord record = records.get(i);
             expected.put(
                     text(record.key()),
-                    new Newest(base + i, record.value() == null ? null : text(record.value())));
+                    new LatestValue(base + i, record.value() == null ? null : text(record.value())));
         }
     }
 
@@ -243,7 +243,7 @@ class CompactionPassTest {
                 });
         long digest = machine.digest();
         int version = machine.writtenVersion();
-        machine = new LogMachine(BlockStore.NONE);
+        machine = new PartitionsMachine(BlockStore.NONE);
         machine.restore(version, ByteBuffer.wrap(snapshot.toByteArray()));
         machine.publish(applied);
         assertThat(machine.digest()).isEqualTo(digest);
@@ -264,8 +264,8 @@ class CompactionPassTest {
                 });
         List<Long> named = new ArrayList<>();
         machine.forEachPayload(0, Long.MAX_VALUE, (at, bytes) -> named.add(at));
-        for (BatchPlace place : view().batches(view().start(), view().end(), Integer.MAX_VALUE)) {
-            assertThat(named).contains(place.address());
+        for (BatchLocation location : view().batches(view().start(), view().end(), Integer.MAX_VALUE)) {
+            assertThat(named).contains(location.address());
         }
         assertThat(machine.payloadsNeededFrom())
                 .isEqualTo(named.stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE));
@@ -274,37 +274,37 @@ class CompactionPassTest {
     }
 
     @Test
-    void aDeletionGoesWhenEverybodyHadTimeToReadIt() {
+    void tombstoneIsRemovedAfterDeleteRetention() {
         append(MemoryRecords.withRecords(Compression.NONE, record("a", "1")), TransactionEnd.NONE);
         append(MemoryRecords.withRecords(Compression.NONE, record("a", null)), TransactionEnd.NONE);
         append(MemoryRecords.withRecords(Compression.NONE, record("b", "1")), TransactionEnd.NONE);
 
-        assertThat(compact(mostOffset(), KEY_BYTES)).isTrue();
+        assertThat(compact(limitOffset(), OFFSET_MAP_BYTES)).isTrue();
         assertThat(read(0)).containsOnlyKeys(1L, 2L);
 
         append(MemoryRecords.withRecords(Compression.NONE, record("c", "1")), TransactionEnd.NONE);
-        nowMs += DELETION_MS;
-        assertThat(compact(mostOffset(), KEY_BYTES)).isTrue();
+        nowMs += DELETE_RETENTION_MS;
+        assertThat(compact(limitOffset(), OFFSET_MAP_BYTES)).isTrue();
         assertThat(read(0)).containsOnlyKeys(2L, 3L);
     }
 
     @Test
-    void aPassThatOthersOvertookChangesNothing() {
+    void supersededPassChangesNothing() {
         for (int i = 0; i < 10; i++) {
             append(
                     MemoryRecords.withRecords(Compression.NONE, record("a", "" + i)),
                     TransactionEnd.NONE);
         }
         PartitionView before = view();
-        CompactionPass.Log interrupted =
-                new Steps() {
+        CompactionPass.Storage interrupted =
+                new MachineStorage() {
                     @Override
                     public boolean write(List<ByteBuffer> commands) {
-                        apply(LogCommandCodec.truncate(PARTITION, 4));
+                        apply(PartitionCommandCodec.truncate(PARTITION, 4));
                         return super.write(commands);
                     }
                 };
-        Sieve sieve = new Sieve(new NewestOffsets(KEY_BYTES), List.of(), nowMs, DELETION_MS);
+        CompactionFilter sieve = new CompactionFilter(new KeyOffsetMap(OFFSET_MAP_BYTES), List.of(), nowMs, DELETE_RETENTION_MS);
         boolean done;
         try {
             done = new CompactionPass(before, interrupted, sieve).run(9);
@@ -314,9 +314,9 @@ class CompactionPassTest {
 
         assertThat(done).isFalse();
         assertThat(read(4)).containsOnlyKeys(4L, 5L, 6L, 7L, 8L, 9L);
-        assertThat(compact(mostOffset(), KEY_BYTES)).isTrue();
+        assertThat(compact(limitOffset(), OFFSET_MAP_BYTES)).isTrue();
         assertThat(read(4)).containsOnlyKeys(8L, 9L);
-        apply(LogCommandCodec.truncate(PARTITION, Long.MAX_VALUE));
+        apply(PartitionCommandCodec.truncate(PARTITION, Long.MAX_VALUE));
         assertThat(machine.livePayloadBytes()).isZero();
         assertThat(machine.payloadsNeededFrom()).isEqualTo(Long.MAX_VALUE);
     }

@@ -3,7 +3,7 @@ package io.mainstay.log.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.log.api.TopicChange.Create;
-import io.mainstay.log.api.TopicOutcome.Refused;
+import io.mainstay.log.api.TopicChangeOutcome.Rejected;
 import io.mainstay.log.api.TopicSetting;
 
 import org.apache.kafka.common.config.ConfigDef;
@@ -86,7 +86,7 @@ class TopicRulesTest {
                 .containsExactlyInAnyOrderElementsOf(LogConfig.nonInternalConfigNames());
         for (TopicSetting setting : TopicSetting.values()) {
             ConfigKey key = Objects.requireNonNull(LogConfig.configKeys().get(setting.key()));
-            assertThat(setting.usual())
+            assertThat(setting.defaultValue())
                     .as(key.name)
                     .isEqualTo(ConfigDef.convertToString(key.defaultValue, key.type));
             assertThat(key.type)
@@ -109,7 +109,7 @@ class TopicRulesTest {
         for (TopicSetting setting : TopicSetting.values()) {
             for (String value : SPELLINGS) {
                 String expected = byKafka(setting, value);
-                String actual = SettingParser.canonical(setting, value);
+                String actual = TopicSettingParser.canonical(setting, value);
                 if (expected != null) {
                     assertThat(actual).as("%s='%s'", setting.key(), value).isEqualTo(expected);
                 } else if (actual != null) {
@@ -130,26 +130,26 @@ class TopicRulesTest {
                         "segment.ms");
     }
 
-    private static String refusal(Map<String, String> settings, boolean legacy) {
-        Refused refused = TopicRules.refusal(new Create("t", 1, settings), null, legacy);
-        return refused == null ? "" : refused.message();
+    private static String rejection(Map<String, String> settings, boolean legacy) {
+        Rejected rejected = TopicRules.validate(new Create("t", 1, settings), null, legacy);
+        return rejected == null ? "" : rejected.message();
     }
 
     @Test
-    void whatCannotTakeEffectIsRejectedByName() {
-        assertThat(refusal(Map.of("remote.storage.enable", "False"), false)).isEmpty();
-        assertThat(refusal(Map.of("remote.storage.enable", "True"), false))
+    void settingThatCannotTakeEffectIsRejectedByName() {
+        assertThat(rejection(Map.of("remote.storage.enable", "False"), false)).isEmpty();
+        assertThat(rejection(Map.of("remote.storage.enable", "True"), false))
                 .contains("remote.storage.enable");
-        assertThat(refusal(Map.of("max.decompressed.message.bytes", "100000000"), false))
+        assertThat(rejection(Map.of("max.decompressed.message.bytes", "100000000"), false))
                 .contains("max.decompressed.message.bytes");
         assertThat(
-                        refusal(
+                        rejection(
                                 Map.of("min.compaction.lag.ms", "9", "max.compaction.lag.ms", "8"),
                                 false))
                 .contains("min.compaction.lag.ms");
-        assertThat(refusal(Map.of("compression.zstd.level", "5"), false)).isEmpty();
-        assertThat(refusal(Map.of("compression.zstd.level", "5"), true))
+        assertThat(rejection(Map.of("compression.zstd.level", "5"), false)).isEmpty();
+        assertThat(rejection(Map.of("compression.zstd.level", "5"), true))
                 .contains("compression.zstd.level");
-        assertThat(refusal(Map.of("compression.type", "zstd"), true)).isEmpty();
+        assertThat(rejection(Map.of("compression.type", "zstd"), true)).isEmpty();
     }
 }

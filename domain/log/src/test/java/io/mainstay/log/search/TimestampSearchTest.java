@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.log.api.ArrivalMark;
-import io.mainstay.log.api.Logs.TimedOffset;
+import io.mainstay.log.api.TopicStore.TimedOffset;
 import io.mainstay.log.api.TopicView;
 import io.mainstay.log.command.BatchHeader;
-import io.mainstay.log.command.LogCommand.TransactionEnd;
-import io.mainstay.log.command.LogCommandCodec;
+import io.mainstay.log.command.PartitionCommand.TransactionEnd;
+import io.mainstay.log.command.PartitionCommandCodec;
 import io.mainstay.log.rules.RetentionRules;
-import io.mainstay.log.state.LogMachine;
+import io.mainstay.log.state.PartitionsMachine;
 import io.mainstay.log.view.PartitionView;
 import io.mainstay.platform.Clock;
 
@@ -37,11 +37,11 @@ class TimestampSearchTest {
     private static final long ARRIVAL_MS = 1_000;
     private static final long PARTITION = 1L << 32;
 
-    private final LogMachine machine = new LogMachine(BlockStore.NONE);
+    private final PartitionsMachine machine = new PartitionsMachine(BlockStore.NONE);
     private final ByteBuffer journal = ByteBuffer.allocate(1 << 20);
     private long offset;
 
-    private final PayloadStore bodies =
+    private final PayloadStore payloads =
             new PayloadStore() {
                 @Override
                 public ByteBuffer cached(long address, int bytes) {
@@ -69,14 +69,14 @@ class TimestampSearchTest {
 
     @BeforeEach
     void open() {
-        apply(LogCommandCodec.open(PARTITION));
+        apply(PartitionCommandCodec.open(PARTITION));
     }
 
     private void apply(ByteBuffer command) {
         int address = journal.position();
         journal.put(command.duplicate());
         machine.apply(
-                ++offset, ARRIVAL_MS, machine.decode(LogCommandCodec.LEVEL, command, address));
+                ++offset, ARRIVAL_MS, machine.decode(PartitionCommandCodec.LEVEL, command, address));
         machine.publish(offset);
     }
 
@@ -88,9 +88,9 @@ class TimestampSearchTest {
                         .toArray(SimpleRecord[]::new);
         ByteBuffer batch = MemoryRecords.withRecords(Compression.gzip().build(), records).buffer();
         if (!withMaximum) {
-            batch.putLong(BatchHeader.NEWEST_MS_AT, -1);
+            batch.putLong(BatchHeader.MAX_TIMESTAMP_AT, -1);
         }
-        apply(LogCommandCodec.append(PARTITION, 1, TransactionEnd.NONE, batch));
+        apply(PartitionCommandCodec.append(PARTITION, 1, TransactionEnd.NONE, batch));
     }
 
     private PartitionView view() {
@@ -98,7 +98,7 @@ class TimestampSearchTest {
     }
 
     private TimestampSearch search() {
-        return new TimestampSearch(this::view, bodies, Runnable::run, clock);
+        return new TimestampSearch(this::view, payloads, Runnable::run, clock);
     }
 
     private Optional<TimedOffset> scan(List<Long> timestamps, long timeMs) {
@@ -111,7 +111,7 @@ class TimestampSearchTest {
     }
 
     @Test
-    void aSearchFindsWhatAScanOfAllRecordsFinds() {
+    void searchMatchesAFullScan() {
         Random random = new Random(1);
         List<Long> timestamps = new ArrayList<>();
         for (int round = 0; round < 200; round++) {
@@ -120,7 +120,7 @@ class TimestampSearchTest {
             Arrays.stream(batch).forEach(timestamps::add);
             if (round % 4 == 3) {
                 apply(
-                        LogCommandCodec.truncate(
+                        PartitionCommandCodec.truncate(
                                 PARTITION, random.nextLong(view().start(), view().end())));
             }
             long timeMs = random.nextInt(55);
@@ -159,7 +159,7 @@ class TimestampSearchTest {
         assertThat(RetentionRules.needsMark(marked, view(), 2_050)).isFalse();
         assertThat(RetentionRules.retainedFrom(marked, view(), 2_100)).isEqualTo(1);
         assertThat(RetentionRules.retainedFrom(marked, view(), 2_101)).isEqualTo(4);
-        apply(LogCommandCodec.truncate(PARTITION, 4));
+        apply(PartitionCommandCodec.truncate(PARTITION, 4));
         assertThat(RetentionRules.needsMark(marked, view(), 2_200)).isTrue();
     }
 

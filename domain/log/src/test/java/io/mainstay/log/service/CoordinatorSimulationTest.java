@@ -16,10 +16,10 @@ import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.kernel.question.SimulatedRpcNetwork;
 import io.mainstay.log.api.TopicChange;
 import io.mainstay.log.api.TopicView;
-import io.mainstay.log.command.TopicCommand;
-import io.mainstay.log.command.TopicCommandCodec;
-import io.mainstay.log.command.TransactionCommand;
-import io.mainstay.log.coordinator.ConsumerGroups;
+import io.mainstay.log.command.TopicMetadataCommand;
+import io.mainstay.log.command.TopicMetadataCommandCodec;
+import io.mainstay.log.command.ProducerTransactionCommand;
+import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.log.coordinator.TransactionCoordinator;
 import io.mainstay.log.view.PartitionView;
 
@@ -96,7 +96,7 @@ class CoordinatorSimulationTest {
 
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
-    void aDeposedLeaderThatServesOffsetsIsFound() {
+    void deposedLeaderServingOffsetsIsDetected() {
         assertThat(SimulationRunner.firstFailure(100, 3, EVERY_FAULT, () -> new Clients(true)))
                 .containsAnyOf("was acknowledged", "never committed");
     }
@@ -104,7 +104,7 @@ class CoordinatorSimulationTest {
     private static final class Clients implements SimWorkload {
         static final int GROUPS = 6;
         private static final List<String> TOPICS =
-                List.of(ConsumerGroups.TOPIC, TransactionCoordinator.TOPIC, SimulatedCluster.TOPIC);
+                List.of(ConsumerGroupCoordinator.TOPIC, TransactionCoordinator.TOPIC, SimulatedCluster.TOPIC);
 
         final List<SimulatedConsumerGroup> groups = new ArrayList<>();
         private final List<SimulatedProducer> producers = new ArrayList<>();
@@ -152,7 +152,7 @@ class CoordinatorSimulationTest {
             for (int i = 0; i < GROUPS; i++) {
                 SimulatedConsumerGroup group = new SimulatedConsumerGroup("group " + i, cluster);
                 groups.add(group);
-                group.fetchForEver();
+                group.fetchForever();
                 if (i < 2) {
                     group.commitUntilHealed();
                 } else {
@@ -171,22 +171,22 @@ class CoordinatorSimulationTest {
         @Override
         public Command command(int group, long number, RandomGenerator random) {
             if (!GroupKind.META.has(group)) {
-                TransactionCommand nothing = new TransactionCommand.Complete("nobody", 1);
+                ProducerTransactionCommand nothing = new ProducerTransactionCommand.Complete("nobody", 1);
                 return new Command(
-                        MachineId.PRODUCERS, nothing.level(), TransactionCommand.encode(nothing));
+                        MachineId.PRODUCERS, nothing.level(), ProducerTransactionCommand.encode(nothing));
             }
             int index = (int) (number % TOPICS.size());
             String topic = TOPICS.get(index);
             int partitions =
                     topic.equals(SimulatedCluster.TOPIC) ? SimulatedCluster.PARTITIONS : 16;
-            TopicCommand create =
-                    new TopicCommand.Change(
+            TopicMetadataCommand create =
+                    new TopicMetadataCommand.Change(
                             new UUID(7, index),
                             new TopicChange.Create(topic, partitions, Map.of()));
             return new Command(
                     MachineId.TOPICS,
-                    TopicCommandCodec.level(create),
-                    TopicCommandCodec.encode(create));
+                    TopicMetadataCommandCodec.level(create),
+                    TopicMetadataCommandCodec.encode(create));
         }
 
         @Override
@@ -211,8 +211,8 @@ class CoordinatorSimulationTest {
                             producer.checkRecords(
                                     index ->
                                             broker.partitions
-                                                    .get(topic.groups().get(index))
-                                                    .partition(topic.partition(index))));
+                                                    .get(topic.raftGroups().get(index))
+                                                    .partition(topic.partitionId(index))));
             return true;
         }
 

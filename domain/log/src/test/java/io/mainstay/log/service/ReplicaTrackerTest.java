@@ -2,9 +2,9 @@ package io.mainstay.log.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.log.api.Replication;
-import io.mainstay.log.api.Replication.Quorum;
-import io.mainstay.log.api.Replication.Replica;
+import io.mainstay.log.api.ReplicationStatus;
+import io.mainstay.log.api.ReplicationStatus.Quorum;
+import io.mainstay.log.api.ReplicationStatus.Replica;
 
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +23,7 @@ class ReplicaTrackerTest {
                     List.of(
                             new Replica(1, true, 101, 0, 0),
                             new Replica(2, true, 100, 5, 5),
-                            new Replica(3, true, -1, -1, Replication.MAX_LAG_MS + 1)));
+                            new Replica(3, true, -1, -1, ReplicationStatus.MAX_LAG_MS + 1)));
 
     @Test
     void laggingAndUnreachableReplicasAreOutOfSync() {
@@ -34,7 +34,7 @@ class ReplicaTrackerTest {
     }
 
     @Test
-    void theReportKeepsItsBytes() {
+    void reportEncodingIsStable() {
         String unknown = "ffffffffffffffffff01";
         ByteBuffer golden =
                 ByteBuffer.wrap(

@@ -10,16 +10,16 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.question.PeerRpc;
-import io.mainstay.log.api.ShareKey;
+import io.mainstay.log.api.ShareGroupPartition;
 import io.mainstay.log.api.ShareProgress;
-import io.mainstay.log.api.ShareTable;
-import io.mainstay.log.coordinator.ConsumerGroups;
+import io.mainstay.log.api.ShareProgressStore;
+import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.log.coordinator.TransactionCoordinator;
-import io.mainstay.log.coordinator.TransactionLog;
-import io.mainstay.log.state.ConsumersMachine;
-import io.mainstay.log.state.LogMachine;
+import io.mainstay.log.coordinator.TransactionStateStore;
+import io.mainstay.log.state.ConsumerGroupsMachine;
+import io.mainstay.log.state.PartitionsMachine;
 import io.mainstay.log.state.TopicsMachine;
-import io.mainstay.log.state.TransactionsMachine;
+import io.mainstay.log.state.ProducerTransactionsMachine;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 
@@ -42,13 +42,13 @@ final class SimulatedBroker {
 
     final SimHost host;
     final TopicsMachine topics = new TopicsMachine(() -> new SlotMap(DATA_GROUPS));
-    final Map<Integer, LogMachine> partitions = new TreeMap<>();
-    LogService logs;
-    ConsumerGroups groups;
+    final Map<Integer, PartitionsMachine> partitions = new TreeMap<>();
+    TopicStoreService topicStore;
+    ConsumerGroupCoordinator groups;
     TransactionCoordinator transactions;
 
-    private final Map<Integer, ConsumersMachine> consumers = new TreeMap<>();
-    private final Map<Integer, TransactionsMachine> producers = new TreeMap<>();
+    private final Map<Integer, ConsumerGroupsMachine> consumers = new TreeMap<>();
+    private final Map<Integer, ProducerTransactionsMachine> producers = new TreeMap<>();
     private final boolean readsWithoutBarrier;
 
     /// Why writes that need space are rejected at the moment.
@@ -65,54 +65,54 @@ final class SimulatedBroker {
             return List.of(topics);
         }
         return List.of(
-                partitions.computeIfAbsent(group, id -> new LogMachine(BlockStore.NONE)),
-                consumers.computeIfAbsent(group, id -> new ConsumersMachine()),
-                producers.computeIfAbsent(group, id -> new TransactionsMachine()));
+                partitions.computeIfAbsent(group, id -> new PartitionsMachine(BlockStore.NONE)),
+                consumers.computeIfAbsent(group, id -> new ConsumerGroupsMachine()),
+                producers.computeIfAbsent(group, id -> new ProducerTransactionsMachine()));
     }
 
-    void start(PeerRpc questions) {
+    void start(PeerRpc rpc) {
         Platform real = host.platform();
         Platform platform = new Platform(real.clock(), real.random(), real.disk(), new Tickers());
         RaftGroup meta = host.groups().meta();
-        OtherLogNodes others = new OtherLogNodes(Optional::empty, host.node());
-        logs =
-                new LogService(
+        BrokerDirectory others = new BrokerDirectory(Optional::empty, host.node());
+        topicStore =
+                new TopicStoreService(
                         platform,
                         host.groups(),
                         topics,
                         () -> FormatLevel.NEWEST,
                         partitions::get,
-                        others::of,
+                        others::remoteEndpoints,
                         new ReplicaTracker(host.groups(), others, null));
         try {
             // Its tasks run as later events, so there is nothing to wait for.
-            logs.begin(meta, Duration.ZERO);
+            topicStore.start(meta, Duration.ZERO);
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
         List<RaftGroup> data =
                 host.groups().hosted(GroupKind.QUEUES).stream().map(this::faulty).toList();
-        TransactionLog log =
-                new TransactionLog(data, logs, producers::get, () -> FormatLevel.NEWEST);
-        logs.transactions(log);
+        TransactionStateStore log =
+                new TransactionStateStore(data, topicStore, producers::get, () -> FormatLevel.NEWEST);
+        topicStore.setTransactionStore(log);
         groups =
-                new ConsumerGroups(
+                new ConsumerGroupCoordinator(
                         platform,
-                        new ConsumerGroups.Executors(
+                        new ConsumerGroupCoordinator.Executors(
                                 host.eventLoop(300_000), host.eventLoop(20_000_000)),
-                        new ConsumerGroups.Storage(
+                        new ConsumerGroupCoordinator.Storage(
                                 readsWithoutBarrier ? faulty(meta) : meta, data, consumers::get),
-                        logs,
+                        topicStore,
                         log,
                         new NoShares(),
-                        questions);
+                        rpc);
         meta.execute(
                 () -> {
-                    groups.topicsChanged(topics.view());
-                    topics.onChange(groups::topicsChanged);
+                    groups.onTopicsChanged(topics.view());
+                    topics.onChange(groups::onTopicsChanged);
                 },
                 () -> {});
-        transactions = new TransactionCoordinator(platform, log, groups, logs::endTransaction);
+        transactions = new TransactionCoordinator(platform, log, groups, topicStore::endTransaction);
     }
 
     /// Rejects writes that need space for a while.
@@ -151,7 +151,7 @@ final class SimulatedBroker {
     /// Runs periodic work as events. Readers of records, the only other threads, are not needed.
     private final class Tickers implements Threads {
         @Override
-        public Handle start(String name, Runnable body) {
+        public Handle start(String name, Runnable payload) {
             return () -> {};
         }
 
@@ -164,24 +164,24 @@ final class SimulatedBroker {
         }
 
         @Override
-        public Handle startVirtual(String name, Runnable body) {
+        public Handle startVirtual(String name, Runnable payload) {
             throw new AssertionError("a thread " + name);
         }
     }
 
-    private static final class NoShares implements ShareTable {
+    private static final class NoShares implements ShareProgressStore {
         @Override
-        public CompletableFuture<Boolean> begin(ShareKey key, int epoch, long start) {
+        public CompletableFuture<Boolean> initialize(ShareGroupPartition key, int epoch, long start) {
             throw new AssertionError("a share group");
         }
 
         @Override
-        public CompletableFuture<Boolean> forget(ShareKey key) {
+        public CompletableFuture<Boolean> delete(ShareGroupPartition key) {
             throw new AssertionError("a share group");
         }
 
         @Override
-        public @Nullable ShareProgress progress(ShareKey key) {
+        public @Nullable ShareProgress progress(ShareGroupPartition key) {
             return null;
         }
     }

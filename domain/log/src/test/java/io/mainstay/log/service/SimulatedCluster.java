@@ -96,7 +96,7 @@ final class SimulatedCluster {
         send(
                 broker ->
                         broker.groups
-                                .answer(context, request, request.version())
+                                .handle(context, request, request.version())
                                 .thenApply(type::cast),
                 then);
     }

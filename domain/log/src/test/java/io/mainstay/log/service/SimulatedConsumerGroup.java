@@ -72,7 +72,7 @@ final class SimulatedConsumerGroup {
         cluster.later(cluster.random().nextLong(2 * MS, 20 * MS), this::commitUntilHealed);
     }
 
-    void fetchForEver() {
+    void fetchForever() {
         long floor = acknowledged;
         boolean healed = cluster.healed;
         cluster.fetchOffset(
@@ -94,7 +94,7 @@ final class SimulatedConsumerGroup {
                         fetches++;
                     }
                 });
-        cluster.later(cluster.random().nextLong(30 * MS), this::fetchForEver);
+        cluster.later(cluster.random().nextLong(30 * MS), this::fetchForever);
     }
 
     boolean isSettled() {

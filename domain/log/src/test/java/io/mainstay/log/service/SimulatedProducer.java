@@ -8,7 +8,7 @@ import io.mainstay.log.api.ProducerTransactions.Done;
 import io.mainstay.log.api.ProducerTransactions.Outcome;
 import io.mainstay.log.api.ProducerTransactions.Producer;
 import io.mainstay.log.api.ProducerTransactions.Reason;
-import io.mainstay.log.api.ProducerTransactions.Refused;
+import io.mainstay.log.api.ProducerTransactions.Rejected;
 import io.mainstay.log.api.TransactionalWrite;
 import io.mainstay.log.view.PartitionView;
 
@@ -46,7 +46,7 @@ final class SimulatedProducer {
                     AppendOutcome.Reason.NOT_LEADER,
                     AppendOutcome.Reason.NO_PARTITION,
                     AppendOutcome.Reason.CONCURRENT_TRANSACTION,
-                    AppendOutcome.Reason.NOT_FIRST);
+                    AppendOutcome.Reason.NOT_FIRST_BATCH);
 
     private static final class Transaction {
         final Producer producer;
@@ -79,7 +79,7 @@ final class SimulatedProducer {
     /// Starts a new instance, which fences the one before.
     void initialize() {
         call(
-                broker -> broker.transactions.begin(name, TIMEOUT_MS, Producer.NONE),
+                broker -> broker.transactions.initProducer(name, TIMEOUT_MS, Producer.NONE),
                 outcome -> {
                     SimHost.require(
                             outcome instanceof Done, "%s was not initialized: %s", name, outcome);
@@ -95,7 +95,7 @@ final class SimulatedProducer {
                 request,
                 outcome -> {
                     if (outcome == null
-                            || (outcome instanceof Refused(Reason reason)
+                            || (outcome instanceof Rejected(Reason reason)
                                     && RETRIABLE.contains(reason))) {
                         call(request, then);
                     } else {
@@ -117,10 +117,10 @@ final class SimulatedProducer {
         call(
                 broker -> {
                     var topic = SimulatedCluster.topic(broker);
-                    return broker.transactions.add(
+                    return broker.transactions.addPartitions(
                             name,
                             producer,
-                            List.of(topic.partition(0), topic.partition(1)),
+                            List.of(topic.partitionId(0), topic.partitionId(1)),
                             List.of(group.name));
                 },
                 outcome ->
@@ -164,7 +164,7 @@ final class SimulatedProducer {
                                     producer.epoch(),
                                     sequence,
                                     new SimpleRecord(-1, new byte[8]));
-                    broker.logs.append(
+                    broker.topicStore.append(
                             SimulatedCluster.topic(broker),
                             partition,
                             batch.buffer(),
@@ -178,8 +178,8 @@ final class SimulatedProducer {
                     if (offset != null) {
                         records.add(new StoredRecord(transaction, partition, offset));
                         then.accept(true);
-                    } else if (outcome instanceof AppendOutcome.Refused refused
-                            && !RETRIABLE_APPEND.contains(refused.reason())) {
+                    } else if (outcome instanceof AppendOutcome.Rejected rejected
+                            && !RETRIABLE_APPEND.contains(rejected.reason())) {
                         then.accept(false);
                     } else {
                         produce(transaction, partition, sequence, then);
@@ -262,11 +262,11 @@ final class SimulatedProducer {
             group.allow(transaction.offset);
         }
         call(
-                broker -> broker.transactions.end(name, transaction.producer, commit, version2),
+                broker -> broker.transactions.endTransaction(name, transaction.producer, commit, version2),
                 outcome -> {
                     if (outcome instanceof Done(Producer next)) {
                         onEnded(transaction, commit, next);
-                    } else if (version2 && commit && outcome.equals(new Refused(Reason.FENCED))) {
+                    } else if (version2 && commit && outcome.equals(new Rejected(Reason.FENCED))) {
                         end(transaction, false);
                     } else {
                         SimHost.require(!version2, "%s cannot continue after %s", name, outcome);

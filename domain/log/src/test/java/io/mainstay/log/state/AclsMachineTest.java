@@ -2,8 +2,8 @@ package io.mainstay.log.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.log.api.Acl;
-import io.mainstay.log.api.Acls;
+import io.mainstay.log.api.KafkaAcl;
+import io.mainstay.log.api.AclSet;
 import io.mainstay.log.command.AclCommand;
 
 import org.junit.jupiter.api.Test;
@@ -15,54 +15,54 @@ class AclsMachineTest {
 
     private static final String ANN = "User:ann";
     private static final String BOB = "User:bob";
-    private static final String HERE = "10.0.0.7";
+    private static final String CLIENT_HOST = "10.0.0.7";
 
-    private static Acl topic(
+    private static KafkaAcl topic(
             byte pattern, String name, String who, byte operation, byte permission) {
-        return new Acl(Acl.TOPIC, pattern, name, who, Acl.ANY, operation, permission);
+        return new KafkaAcl(KafkaAcl.TOPIC, pattern, name, who, KafkaAcl.ANY, operation, permission);
     }
 
-    private static Acls of(Acl... acls) {
-        return new Acls(List.of(acls));
-    }
-
-    @Test
-    void whatNoAclIsAboutIsOpen() {
-        Acls acls = of(topic(Acl.LITERAL, "orders", ANN, Acl.READ, Acl.ALLOW));
-
-        assertThat(acls.allow(BOB, HERE, Acl.WRITE, Acl.TOPIC, "payments")).isTrue();
-        assertThat(acls.allow(BOB, HERE, Acl.READ, Acl.GROUP, "orders")).isTrue();
-        assertThat(acls.allow(BOB, HERE, Acl.READ, Acl.TOPIC, "orders")).isFalse();
-        assertThat(acls.allow(ANN, HERE, Acl.READ, Acl.TOPIC, "orders")).isTrue();
-        assertThat(acls.allow(ANN, HERE, Acl.DESCRIBE, Acl.TOPIC, "orders")).isTrue();
-        assertThat(acls.allow(ANN, HERE, Acl.WRITE, Acl.TOPIC, "orders")).isFalse();
+    private static AclSet of(KafkaAcl... acls) {
+        return new AclSet(List.of(acls));
     }
 
     @Test
-    void aDenialCountsMoreThanAnyPermission() {
-        Acls acls =
+    void resourceWithoutAclsIsOpen() {
+        AclSet acls = of(topic(KafkaAcl.LITERAL, "orders", ANN, KafkaAcl.READ, KafkaAcl.ALLOW));
+
+        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.WRITE, KafkaAcl.TOPIC, "payments")).isTrue();
+        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.GROUP, "orders")).isTrue();
+        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.TOPIC, "orders")).isFalse();
+        assertThat(acls.isAllowed(ANN, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.TOPIC, "orders")).isTrue();
+        assertThat(acls.isAllowed(ANN, CLIENT_HOST, KafkaAcl.DESCRIBE, KafkaAcl.TOPIC, "orders")).isTrue();
+        assertThat(acls.isAllowed(ANN, CLIENT_HOST, KafkaAcl.WRITE, KafkaAcl.TOPIC, "orders")).isFalse();
+    }
+
+    @Test
+    void denyTakesPrecedenceOverAllow() {
+        AclSet acls =
                 of(
-                        topic(Acl.LITERAL, "*", Acl.EVERYBODY, Acl.ALL, Acl.ALLOW),
-                        topic(Acl.PREFIXED, "pay", BOB, Acl.WRITE, Acl.DENY));
+                        topic(KafkaAcl.LITERAL, "*", KafkaAcl.ALL_USERS, KafkaAcl.ALL, KafkaAcl.ALLOW),
+                        topic(KafkaAcl.PREFIXED, "pay", BOB, KafkaAcl.WRITE, KafkaAcl.DENY));
 
-        assertThat(acls.allow(BOB, HERE, Acl.WRITE, Acl.TOPIC, "payments")).isFalse();
-        assertThat(acls.allow(BOB, HERE, Acl.READ, Acl.TOPIC, "payments")).isTrue();
-        assertThat(acls.allow(BOB, HERE, Acl.WRITE, Acl.TOPIC, "orders")).isTrue();
+        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.WRITE, KafkaAcl.TOPIC, "payments")).isFalse();
+        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.TOPIC, "payments")).isTrue();
+        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.WRITE, KafkaAcl.TOPIC, "orders")).isTrue();
     }
 
     @Test
-    void onlyTheAddressThatIsNamed() {
-        Acls acls = of(new Acl(Acl.TOPIC, Acl.LITERAL, "t", ANN, HERE, Acl.READ, Acl.ALLOW));
+    void aclAppliesOnlyToItsHost() {
+        AclSet acls = of(new KafkaAcl(KafkaAcl.TOPIC, KafkaAcl.LITERAL, "t", ANN, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.ALLOW));
 
-        assertThat(acls.allow(ANN, HERE, Acl.READ, Acl.TOPIC, "t")).isTrue();
-        assertThat(acls.allow(ANN, "10.0.0.8", Acl.READ, Acl.TOPIC, "t")).isFalse();
+        assertThat(acls.isAllowed(ANN, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.TOPIC, "t")).isTrue();
+        assertThat(acls.isAllowed(ANN, "10.0.0.8", KafkaAcl.READ, KafkaAcl.TOPIC, "t")).isFalse();
     }
 
     @Test
-    void aSnapshotBringsAllBack() {
+    void snapshotRestoresAllAcls() {
         AclsMachine machine = new AclsMachine();
-        Acl gone = topic(Acl.LITERAL, "old", ANN, Acl.READ, Acl.ALLOW);
-        Acl kept = topic(Acl.PREFIXED, "t\u00e4", BOB, Acl.ALL, Acl.DENY);
+        KafkaAcl gone = topic(KafkaAcl.LITERAL, "old", ANN, KafkaAcl.READ, KafkaAcl.ALLOW);
+        KafkaAcl kept = topic(KafkaAcl.PREFIXED, "t\u00e4", BOB, KafkaAcl.ALL, KafkaAcl.DENY);
         apply(machine, new AclCommand(List.of(gone, kept), List.of()));
         apply(machine, new AclCommand(List.of(), List.of(gone)));
 

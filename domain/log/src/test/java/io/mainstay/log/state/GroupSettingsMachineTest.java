@@ -26,17 +26,17 @@ class GroupSettingsMachineTest {
     }
 
     @Test
-    void whoFollowsHearsOfAllAndOfWhatIsUsualAgain() {
+    void subscriberIsNotifiedOfAllSettingsAndOfResetsToDefault() {
         set("a", "x", "1");
         Map<String, Map<String, String>> heard = new HashMap<>();
-        machine.follow(heard::put);
+        machine.subscribe(heard::put);
         assertThat(heard).isEqualTo(Map.of("a", Map.of("x", "1")));
 
         set("b", "y", "2");
         set("a", "x", null);
 
         assertThat(heard).isEqualTo(Map.of("a", Map.of(), "b", Map.of("y", "2")));
-        assertThat(machine.of("a")).isEmpty();
+        assertThat(machine.overrides("a")).isEmpty();
 
         GroupSettingsMachine copy = new GroupSettingsMachine();
         machine.snapshot(
@@ -46,7 +46,7 @@ class GroupSettingsMachineTest {
                     copy.restore(machine.snapshotVersion(), section);
                 });
         copy.publish(2);
-        assertThat(copy.of("b")).isEqualTo(Map.of("y", "2"));
+        assertThat(copy.overrides("b")).isEqualTo(Map.of("y", "2"));
         assertThat(copy.digest()).isEqualTo(machine.digest());
     }
 }

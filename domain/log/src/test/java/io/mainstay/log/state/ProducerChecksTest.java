@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.log.Batches;
+import io.mainstay.log.TestBatches;
 import io.mainstay.log.api.AppendOutcome;
 import io.mainstay.log.api.AppendOutcome.Reason;
-import io.mainstay.log.command.LogCommand.SequenceCheck;
-import io.mainstay.log.command.LogCommand.TransactionEnd;
-import io.mainstay.log.command.LogCommandCodec;
+import io.mainstay.log.command.PartitionCommand.SequenceCheck;
+import io.mainstay.log.command.PartitionCommand.TransactionEnd;
+import io.mainstay.log.command.PartitionCommandCodec;
 import io.mainstay.log.view.PartitionView;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -23,12 +23,12 @@ class ProducerChecksTest {
     private static final long PARTITION = 1;
     private static final long PRODUCER = 9;
 
-    private final LogMachine machine = new LogMachine(BlockStore.NONE);
+    private final PartitionsMachine machine = new PartitionsMachine(BlockStore.NONE);
     private long address;
 
     @BeforeEach
     void open() {
-        apply(LogCommandCodec.open(PARTITION));
+        apply(PartitionCommandCodec.open(PARTITION));
     }
 
     private AppendOutcome apply(ByteBuffer command) {
@@ -41,19 +41,19 @@ class ProducerChecksTest {
 
     private AppendOutcome append(long transaction, TransactionEnd end, ByteBuffer batch) {
         return apply(
-                LogCommandCodec.checked(
-                        LogCommandCodec.append(PARTITION, 1, end, batch),
+                PartitionCommandCodec.checked(
+                        PartitionCommandCodec.append(PARTITION, 1, end, batch),
                         transaction,
                         SequenceCheck.STRICT));
     }
 
     private AppendOutcome record(long transaction, int sequence) {
         return append(
-                transaction, TransactionEnd.NONE, Batches.transactional(1, PRODUCER, sequence));
+                transaction, TransactionEnd.NONE, TestBatches.transactional(1, PRODUCER, sequence));
     }
 
     private static Reason reason(AppendOutcome outcome) {
-        return ((AppendOutcome.Refused) outcome).reason();
+        return ((AppendOutcome.Rejected) outcome).reason();
     }
 
     private PartitionView view() {
@@ -63,10 +63,10 @@ class ProducerChecksTest {
     @Test
     void aRepeatedMarkerDoesNotEndTheNextTransaction() {
         record(1, 0);
-        append(1, TransactionEnd.COMMIT, Batches.marker(PRODUCER));
+        append(1, TransactionEnd.COMMIT, TestBatches.marker(PRODUCER));
         record(2, 1);
 
-        assertThat(append(1, TransactionEnd.COMMIT, Batches.marker(PRODUCER)))
+        assertThat(append(1, TransactionEnd.COMMIT, TestBatches.marker(PRODUCER)))
                 .isInstanceOf(AppendOutcome.Duplicate.class);
 
         assertThat(view().stableEnd()).isEqualTo(2);
@@ -74,9 +74,9 @@ class ProducerChecksTest {
     }
 
     @Test
-    void aRecordBehindItsMarkerOpensNoTransaction() {
+    void recordAfterItsMarkerOpensNoTransaction() {
         record(1, 0);
-        append(1, TransactionEnd.ABORT, Batches.marker(PRODUCER));
+        append(1, TransactionEnd.ABORT, TestBatches.marker(PRODUCER));
 
         assertThat(reason(record(1, 1))).isEqualTo(Reason.CONCURRENT_TRANSACTION);
 
@@ -87,13 +87,13 @@ class ProducerChecksTest {
     void aPlainBatchInsideATransactionIsRejected() {
         record(1, 0);
 
-        assertThat(reason(append(0, TransactionEnd.NONE, Batches.numbered(1, PRODUCER, 0, 1))))
+        assertThat(reason(append(0, TransactionEnd.NONE, TestBatches.idempotent(1, PRODUCER, 0, 1))))
                 .isEqualTo(Reason.OUTSIDE_TRANSACTION);
     }
 
     @Test
     void anUnknownProducerStartsAtZero() {
-        assertThat(reason(record(1, 1))).isEqualTo(Reason.NOT_FIRST);
+        assertThat(reason(record(1, 1))).isEqualTo(Reason.NOT_FIRST_BATCH);
         assertThat(record(1, 0)).isInstanceOf(AppendOutcome.Stored.class);
     }
 }

@@ -2,14 +2,14 @@ package io.mainstay.log.state;
 
 import static io.mainstay.log.api.QuotaKind.FETCHED;
 import static io.mainstay.log.api.QuotaKind.PRODUCED;
-import static io.mainstay.log.api.QuotaOwner.OTHERS;
+import static io.mainstay.log.api.QuotaEntity.DEFAULT;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.log.api.QuotaOwner;
+import io.mainstay.log.api.QuotaEntity;
 import io.mainstay.log.api.QuotaStore.Change;
-import io.mainstay.log.api.Quotas;
-import io.mainstay.log.api.Quotas.Share;
+import io.mainstay.log.api.QuotaSet;
+import io.mainstay.log.api.QuotaSet.EffectiveQuota;
 import io.mainstay.log.command.QuotaCommand;
 
 import org.jspecify.annotations.Nullable;
@@ -25,49 +25,49 @@ class QuotasMachineTest {
     private void set(@Nullable String user, @Nullable String client, @Nullable Double value) {
         QuotaCommand command =
                 new QuotaCommand(
-                        List.of(new Change(new QuotaOwner(user, client), PRODUCED, value)));
+                        List.of(new Change(new QuotaEntity(user, client), PRODUCED, value)));
         QuotaCommand read = machine.decode(QuotaCommand.LEVEL, command.encode());
         assertThat(read).isEqualTo(command);
         assertThat(machine.apply(0, 0, read).reply()).isEmpty();
         machine.publish(1);
     }
 
-    private @Nullable Share of(String user, String client) {
-        return machine.view().of(PRODUCED, user, client);
+    private @Nullable EffectiveQuota resolve(String user, String client) {
+        return machine.view().resolve(PRODUCED, user, client);
     }
 
-    private static Share share(@Nullable String user, @Nullable String client, double rate) {
-        return new Share(new QuotaOwner(user, client), rate);
+    private static EffectiveQuota quota(@Nullable String user, @Nullable String client, double rate) {
+        return new EffectiveQuota(new QuotaEntity(user, client), rate);
     }
 
     /// Each step is nearer than those before it, in the order that Kafka documents.
     @Test
-    void theNearestQuotaCounts() {
-        assertThat(of("ann", "app")).isNull();
-        set(null, OTHERS, 1.0);
-        assertThat(of("ann", "app")).isEqualTo(share(null, "app", 1));
+    void mostSpecificQuotaApplies() {
+        assertThat(resolve("ann", "app")).isNull();
+        set(null, DEFAULT, 1.0);
+        assertThat(resolve("ann", "app")).isEqualTo(quota(null, "app", 1));
         set(null, "app", 2.0);
-        assertThat(of("ann", "app")).isEqualTo(share(null, "app", 2));
-        set(OTHERS, null, 3.0);
-        assertThat(of("ann", "app")).isEqualTo(share("ann", null, 3));
-        set(OTHERS, OTHERS, 4.0);
-        assertThat(of("ann", "app")).isEqualTo(share("ann", "app", 4));
-        set(OTHERS, "app", 5.0);
-        assertThat(of("ann", "app")).isEqualTo(share("ann", "app", 5));
+        assertThat(resolve("ann", "app")).isEqualTo(quota(null, "app", 2));
+        set(DEFAULT, null, 3.0);
+        assertThat(resolve("ann", "app")).isEqualTo(quota("ann", null, 3));
+        set(DEFAULT, DEFAULT, 4.0);
+        assertThat(resolve("ann", "app")).isEqualTo(quota("ann", "app", 4));
+        set(DEFAULT, "app", 5.0);
+        assertThat(resolve("ann", "app")).isEqualTo(quota("ann", "app", 5));
         set("ann", null, 6.0);
-        assertThat(of("ann", "app")).isEqualTo(share("ann", null, 6));
-        set("ann", OTHERS, 7.0);
-        assertThat(of("ann", "app")).isEqualTo(share("ann", "app", 7));
+        assertThat(resolve("ann", "app")).isEqualTo(quota("ann", null, 6));
+        set("ann", DEFAULT, 7.0);
+        assertThat(resolve("ann", "app")).isEqualTo(quota("ann", "app", 7));
         set("ann", "app", 8.0);
-        assertThat(of("ann", "app")).isEqualTo(share("ann", "app", 8));
+        assertThat(resolve("ann", "app")).isEqualTo(quota("ann", "app", 8));
 
-        assertThat(of("ann", "other")).isEqualTo(share("ann", "other", 7));
-        assertThat(of("bob", "other")).isEqualTo(share("bob", "other", 4));
-        assertThat(machine.view().of(FETCHED, "ann", "app")).isNull();
+        assertThat(resolve("ann", "other")).isEqualTo(quota("ann", "other", 7));
+        assertThat(resolve("bob", "other")).isEqualTo(quota("bob", "other", 4));
+        assertThat(machine.view().resolve(FETCHED, "ann", "app")).isNull();
     }
 
     @Test
-    void aSnapshotBringsAllBack() {
+    void snapshotRestoresAllQuotas() {
         set("\u00e4nn", null, 0.25);
         set(null, "old", 1e15);
         set(null, "old", null);
@@ -81,7 +81,7 @@ class QuotasMachineTest {
                 });
         copy.publish(2);
 
-        Quotas back = copy.view();
+        QuotaSet back = copy.view();
         assertThat(back.all()).hasSize(1).isEqualTo(machine.view().all());
         assertThat(copy.digest()).isEqualTo(machine.digest());
     }

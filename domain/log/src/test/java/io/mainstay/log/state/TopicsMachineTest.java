@@ -9,11 +9,11 @@ import io.mainstay.log.api.TopicChange.Create;
 import io.mainstay.log.api.TopicChange.Grow;
 import io.mainstay.log.api.TopicView;
 import io.mainstay.log.batch.BatchPolicy;
-import io.mainstay.log.command.TopicCommand;
-import io.mainstay.log.command.TopicCommand.Change;
-import io.mainstay.log.command.TopicCommand.LegacyChange;
-import io.mainstay.log.command.TopicCommand.MarkArrivals;
-import io.mainstay.log.command.TopicCommandCodec;
+import io.mainstay.log.command.TopicMetadataCommand;
+import io.mainstay.log.command.TopicMetadataCommand.Change;
+import io.mainstay.log.command.TopicMetadataCommand.LegacyChange;
+import io.mainstay.log.command.TopicMetadataCommand.MarkArrivals;
+import io.mainstay.log.command.TopicMetadataCommandCodec;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,12 +28,12 @@ class TopicsMachineTest {
     private final TopicsMachine machine = new TopicsMachine(() -> new SlotMap(2));
 
     /// Applies a command, and returns the topic as a snapshot restores it.
-    private TopicView apply(TopicCommand command) {
+    private TopicView apply(TopicMetadataCommand command) {
         machine.apply(
                 0,
                 0,
                 machine.decode(
-                        TopicCommandCodec.level(command), TopicCommandCodec.encode(command)));
+                        TopicMetadataCommandCodec.level(command), TopicMetadataCommandCodec.encode(command)));
         TopicsMachine restored = new TopicsMachine(() -> new SlotMap(2));
         machine.snapshot(bytes -> restored.restore(machine.writtenVersion(), bytes));
         restored.publish(0);
@@ -63,9 +63,9 @@ class TopicsMachineTest {
         Map<Integer, ArrivalMark> marks = Map.of(0, new ArrivalMark(5, 1_000));
         apply(new LegacyChange(ID, new Create("t", 1, Map.of())));
 
-        assertThat(apply(new MarkArrivals(new UUID(3, 4), "t", marks)).arrivals()).isEmpty();
+        assertThat(apply(new MarkArrivals(new UUID(3, 4), "t", marks)).arrivalMarks()).isEmpty();
         assertThat(apply(new MarkArrivals(ID, "t", marks)).legacy()).isTrue();
         apply(new Change(ID, new Grow("t", 2)));
-        assertThat(apply(new Change(ID, new Configure("t", Map.of()))).arrivals()).isEqualTo(marks);
+        assertThat(apply(new Change(ID, new Configure("t", Map.of()))).arrivalMarks()).isEqualTo(marks);
     }
 }

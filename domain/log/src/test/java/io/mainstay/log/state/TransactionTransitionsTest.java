@@ -6,15 +6,15 @@ import io.mainstay.log.api.ProducerTransactions.Done;
 import io.mainstay.log.api.ProducerTransactions.Outcome;
 import io.mainstay.log.api.ProducerTransactions.Producer;
 import io.mainstay.log.api.ProducerTransactions.Reason;
-import io.mainstay.log.api.ProducerTransactions.Refused;
+import io.mainstay.log.api.ProducerTransactions.Rejected;
 import io.mainstay.log.api.ProducerTransactions.State;
-import io.mainstay.log.command.TransactionCommand;
-import io.mainstay.log.command.TransactionCommand.Complete;
-import io.mainstay.log.command.TransactionCommand.Decide;
-import io.mainstay.log.command.TransactionCommand.Enlist;
-import io.mainstay.log.command.TransactionCommand.Expire;
-import io.mainstay.log.command.TransactionCommand.Initialize;
-import io.mainstay.log.view.TransactionView;
+import io.mainstay.log.command.ProducerTransactionCommand;
+import io.mainstay.log.command.ProducerTransactionCommand.Complete;
+import io.mainstay.log.command.ProducerTransactionCommand.Decide;
+import io.mainstay.log.command.ProducerTransactionCommand.Enlist;
+import io.mainstay.log.command.ProducerTransactionCommand.Expire;
+import io.mainstay.log.command.ProducerTransactionCommand.Initialize;
+import io.mainstay.log.view.ProducerTransactionView;
 
 import org.junit.jupiter.api.Test;
 
@@ -27,12 +27,12 @@ class TransactionTransitionsTest {
     private static final long FIRST_ID = 77;
     private static final long NEXT_ID = 78;
 
-    private final TransactionsMachine machine = new TransactionsMachine();
+    private final ProducerTransactionsMachine machine = new ProducerTransactionsMachine();
     private long timeMs = 1;
 
-    private Outcome apply(TransactionCommand command) {
-        TransactionCommand decoded =
-                machine.decode(command.level(), TransactionCommand.encode(command));
+    private Outcome apply(ProducerTransactionCommand command) {
+        ProducerTransactionCommand decoded =
+                machine.decode(command.level(), ProducerTransactionCommand.encode(command));
         Outcome outcome = machine.apply(0, timeMs, decoded).reply();
         machine.publish(0);
         return outcome;
@@ -54,7 +54,7 @@ class TransactionTransitionsTest {
         return apply(new Decide(NAME, producer, commit, bumpsEpoch, NEXT_ID));
     }
 
-    private TransactionView view() {
+    private ProducerTransactionView view() {
         return machine.producer(NAME);
     }
 
@@ -71,22 +71,22 @@ class TransactionTransitionsTest {
         complete();
 
         assertThat(decide(at(0), true, true)).isEqualTo(new Done(at(1)));
-        assertThat(decide(at(0), false, true)).isEqualTo(new Refused(Reason.WRONG_STATE));
-        assertThat(enlist(at(0))).isEqualTo(new Refused(Reason.FENCED));
-        assertThat(decide(at(1), true, true)).isEqualTo(new Refused(Reason.WRONG_STATE));
+        assertThat(decide(at(0), false, true)).isEqualTo(new Rejected(Reason.WRONG_STATE));
+        assertThat(enlist(at(0))).isEqualTo(new Rejected(Reason.FENCED));
+        assertThat(decide(at(1), true, true)).isEqualTo(new Rejected(Reason.WRONG_STATE));
         assertThat(decide(at(1), false, true)).isEqualTo(new Done(at(2)));
     }
 
     @Test
-    void aReplacedProducerCannotPassForARetry() {
+    void replacedProducerIsNotMistakenForARetry() {
         initialize(Producer.NONE);
         enlist(at(0));
 
-        assertThat(initialize(Producer.NONE)).isEqualTo(new Refused(Reason.BUSY));
+        assertThat(initialize(Producer.NONE)).isEqualTo(new Rejected(Reason.BUSY));
         complete();
 
-        assertThat(decide(at(0), false, true)).isEqualTo(new Refused(Reason.FENCED));
-        assertThat(initialize(at(0))).isEqualTo(new Refused(Reason.FENCED));
+        assertThat(decide(at(0), false, true)).isEqualTo(new Rejected(Reason.FENCED));
+        assertThat(initialize(at(0))).isEqualTo(new Rejected(Reason.FENCED));
         assertThat(initialize(Producer.NONE)).isEqualTo(new Done(at(2)));
     }
 
@@ -95,8 +95,8 @@ class TransactionTransitionsTest {
         initialize(Producer.NONE);
         enlist(at(0));
 
-        assertThat(initialize(at(0))).isEqualTo(new Refused(Reason.BUSY));
-        assertThat(initialize(at(0))).isEqualTo(new Refused(Reason.BUSY));
+        assertThat(initialize(at(0))).isEqualTo(new Rejected(Reason.BUSY));
+        assertThat(initialize(at(0))).isEqualTo(new Rejected(Reason.BUSY));
         complete();
 
         assertThat(initialize(at(0))).isEqualTo(new Done(at(1)));
@@ -114,8 +114,8 @@ class TransactionTransitionsTest {
         apply(new Expire(NAME, NEXT_ID));
         complete();
 
-        assertThat(decide(at(0), true, true)).isEqualTo(new Refused(Reason.FENCED));
-        assertThat(enlist(at(0))).isEqualTo(new Refused(Reason.FENCED));
+        assertThat(decide(at(0), true, true)).isEqualTo(new Rejected(Reason.FENCED));
+        assertThat(enlist(at(0))).isEqualTo(new Rejected(Reason.FENCED));
         assertThat(decide(at(0), false, true)).isEqualTo(new Done(at(1)));
     }
 
@@ -149,7 +149,7 @@ class TransactionTransitionsTest {
         complete();
 
         assertThat(decide(last, true, true)).isEqualTo(new Done(successor));
-        assertThat(enlist(last)).isEqualTo(new Refused(Reason.FENCED));
+        assertThat(enlist(last)).isEqualTo(new Rejected(Reason.FENCED));
         assertThat(enlist(successor)).isEqualTo(new Done(successor));
     }
 }

@@ -21,15 +21,15 @@ import java.util.stream.IntStream;
 class DeadLetterRecordsTest {
 
     private static final Origin ORIGIN = new Origin("workers", "work", 3);
-    private static final int MOST = 1_000;
+    private static final int MAX_BYTES = 1_000;
 
     /// Three records from offset 0 on; the last one is large.
     private static final ByteBuffer STORED =
-            RecordBatches.of(
+            RecordBatchCodec.encode(
                     List.of(
                             entry("a", "first", new Header("trace", bytes("7"))),
                             entry("b", "second", new Header("__dlq.errors.topic", bytes("older"))),
-                            entry("c", "x".repeat(2 * MOST))));
+                            entry("c", "x".repeat(2 * MAX_BYTES))));
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
@@ -47,7 +47,7 @@ class DeadLetterRecordsTest {
             }
 
             @Override
-            public long next() {
+            public long nextOffset() {
                 return 3;
             }
 
@@ -59,7 +59,7 @@ class DeadLetterRecordsTest {
     }
 
     private static List<Entry> records(Batch batch) {
-        return RecordBatches.from(0, batch.bytes(), List.of()).records();
+        return RecordBatchCodec.decode(0, batch.bytes(), List.of()).records();
     }
 
     private static Map<String, String> headers(Entry entry) {
@@ -75,8 +75,8 @@ class DeadLetterRecordsTest {
     }
 
     @Test
-    void headersTellWhereARecordWasAndWhy() {
-        Batch batch = DeadLetterRecords.of(ORIGIN, dead(0, 2), StoredRecords.NONE, 5, MOST);
+    void headersGiveOriginAndReason() {
+        Batch batch = DeadLetterRecords.of(ORIGIN, dead(0, 2), StoredRecords.NONE, 5, MAX_BYTES);
 
         assertThat(batch.count()).isEqualTo(2);
         Entry first = records(batch).getFirst();
@@ -97,9 +97,9 @@ class DeadLetterRecordsTest {
     }
 
     @Test
-    void aCopyHasTheRecordAndItsOwnHeadersAndOneThatIsTooLargeHasNone() {
+    void originalRecordAndHeadersAreCopiedUnlessTooLarge() {
         // The fourth one lies in a batch that was not read.
-        Batch batch = DeadLetterRecords.of(ORIGIN, dead(0, 4), found(), 5, MOST);
+        Batch batch = DeadLetterRecords.of(ORIGIN, dead(0, 4), found(), 5, MAX_BYTES);
 
         List<Entry> letters = records(batch);
         assertThat(batch.count()).isEqualTo(letters.size()).isEqualTo(3);
@@ -112,10 +112,10 @@ class DeadLetterRecordsTest {
     }
 
     @Test
-    void whatDoesNotFitComesWithTheNextBatch() {
-        Batch batch = DeadLetterRecords.of(ORIGIN, dead(0, 100), StoredRecords.NONE, 5, MOST);
+    void recordsThatDoNotFitGoIntoTheNextBatch() {
+        Batch batch = DeadLetterRecords.of(ORIGIN, dead(0, 100), StoredRecords.NONE, 5, MAX_BYTES);
 
         assertThat(batch.count()).isBetween(2, 10);
-        assertThat(batch.bytes().remaining()).isLessThan(MOST + 100);
+        assertThat(batch.bytes().remaining()).isLessThan(MAX_BYTES + 100);
     }
 }

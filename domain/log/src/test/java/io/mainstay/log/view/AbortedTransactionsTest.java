@@ -14,18 +14,18 @@ class AbortedTransactionsTest {
     void behavesLikeAListAndLeavesEarlierVersionsAlone() {
         SplittableRandom random = new SplittableRandom(1);
         AbortedTransactions actual = AbortedTransactions.NONE;
-        List<Aborted> model = new ArrayList<>();
+        List<AbortedTransactionEntry> model = new ArrayList<>();
         long end = 0;
         for (int step = 0; step < 2_000; step++) {
             AbortedTransactions before = actual;
-            List<Aborted> modelBefore = List.copyOf(model);
+            List<AbortedTransactionEntry> modelBefore = List.copyOf(model);
             if (random.nextInt(40) == 0) {
                 long start = end - random.nextInt(200) + 20;
                 actual = actual.from(start);
                 model.removeIf(one -> one.lastOffset() < start);
             } else {
                 end += 1 + random.nextInt(5);
-                model.add(new Aborted(step, end - 1 - random.nextInt(30), end));
+                model.add(new AbortedTransactionEntry(step, end - 1 - random.nextInt(30), end));
                 actual = actual.with(model.getLast());
             }
             long from = end - random.nextInt(150);

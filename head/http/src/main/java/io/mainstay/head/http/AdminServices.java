@@ -8,8 +8,8 @@ import io.mainstay.head.base.Definitions;
 import io.mainstay.head.base.NodeBackup;
 import io.mainstay.head.base.ServerCommands;
 import io.mainstay.head.web.PublicUrl;
-import io.mainstay.log.api.Groups;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.ConsumerGroupAdmin;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ServiceRegistry;
@@ -59,8 +59,8 @@ public record AdminServices(
         @Nullable Gateway gateway,
         @Nullable NodeBackup backup,
         @Nullable Transactions transactions,
-        @Nullable Logs logs,
-        @Nullable Groups groups,
+        @Nullable TopicStore logs,
+        @Nullable ConsumerGroupAdmin groups,
         @Nullable ClusterStatus cluster,
         @Nullable Trees trees,
         Supplier<@Nullable ServerCommands> serverCommands) {

@@ -19,8 +19,8 @@ import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.ServerCommands;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.WebServerConfig;
-import io.mainstay.log.api.Groups;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.ConsumerGroupAdmin;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.registry.api.ServiceRegistry;
@@ -99,8 +99,8 @@ public final class HttpHeadFactory implements HeadFactory {
                         services.find(Gateway.class).orElse(null),
                         services.find(NodeBackup.class).orElse(null),
                         services.find(Transactions.class).orElse(null),
-                        services.find(Logs.class).orElse(null),
-                        services.find(Groups.class).orElse(null),
+                        services.find(TopicStore.class).orElse(null),
+                        services.find(ConsumerGroupAdmin.class).orElse(null),
                         services.find(ClusterStatus.class).orElse(null),
                         services.find(Trees.class).orElse(null),
                         () -> services.find(ServerCommands.class).orElse(null));

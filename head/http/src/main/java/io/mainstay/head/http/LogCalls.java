@@ -1,10 +1,10 @@
 package io.mainstay.head.http;
 
-import io.mainstay.log.api.Groups;
-import io.mainstay.log.api.LogPosition;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.ConsumerGroupAdmin;
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.TopicChange;
-import io.mainstay.log.api.TopicOutcome;
+import io.mainstay.log.api.TopicChangeOutcome;
 import io.mainstay.log.api.TopicSetting;
 import io.mainstay.log.api.TopicView;
 import io.vertx.core.http.HttpMethod;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 /// Topics and consumer groups below `/api/v1/messaging`.
 ///
 /// @param logs `null`: this node serves no topics; `groups` likewise
-record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
+record LogCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin groups) {
 
     private static final String TOPICS = "/api/v1/messaging/topics";
     private static final String TOPIC = TOPICS + "/{topic}";
@@ -64,13 +64,13 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
                 });
     }
 
-    private static void topics(AdminRequest request, Logs logs) {
+    private static void topics(AdminRequest request, TopicStore logs) {
         List<Map<String, Object>> items = new ArrayList<>();
         for (TopicView topic : logs.topics().all()) {
             long records = 0;
             long bytes = 0;
             for (int i = 0; i < topic.partitions(); i++) {
-                LogPosition position = logs.latest(topic, i);
+                PartitionOffsets position = logs.localOffsets(topic, i);
                 records += position == null ? 0 : position.end() - position.start();
                 bytes += position == null ? 0 : position.bytes();
             }
@@ -84,7 +84,7 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
         request.answer(200, Map.of("items", items));
     }
 
-    private static @Nullable TopicView found(AdminRequest request, Logs logs) {
+    private static @Nullable TopicView found(AdminRequest request, TopicStore logs) {
         TopicView topic = logs.topics().topic(request.name(0));
         if (topic == null) {
             request.error(404, "no-topic", "there is no topic '" + request.name(0) + "'", "");
@@ -92,17 +92,17 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
         return topic;
     }
 
-    private static void topic(AdminRequest request, Logs logs) {
+    private static void topic(AdminRequest request, TopicStore logs) {
         TopicView topic = found(request, logs);
         if (topic == null) {
             return;
         }
         List<Map<String, @Nullable Object>> partitions = new ArrayList<>();
         for (int i = 0; i < topic.partitions(); i++) {
-            LogPosition position = logs.latest(topic, i);
+            PartitionOffsets position = logs.localOffsets(topic, i);
             Map<String, @Nullable Object> fields = new LinkedHashMap<>();
             fields.put("partition", i);
-            fields.put("raftGroup", topic.groups().get(i));
+            fields.put("raftGroup", topic.raftGroups().get(i));
             fields.put("start", position == null ? null : position.start());
             fields.put("end", position == null ? null : position.end());
             fields.put("bytes", position == null ? null : position.bytes());
@@ -122,7 +122,7 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
     }
 
     /// Makes the topic, or gives one that is there more partitions and the settings that are named.
-    private static void put(AdminRequest request, Logs logs) {
+    private static void put(AdminRequest request, TopicStore logs) {
         request.body(
                 MessagingDoor.BODY_BYTES,
                 body -> {
@@ -147,29 +147,29 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
     }
 
     private static void configure(
-            AdminRequest request, Logs logs, String name, Map<String, String> settings) {
+            AdminRequest request, TopicStore logs, String name, Map<String, String> settings) {
         change(request, logs, new TopicChange.Configure(name, new TreeMap<>(settings)));
     }
 
-    private static void delete(AdminRequest request, Logs logs) {
+    private static void delete(AdminRequest request, TopicStore logs) {
         if (found(request, logs) != null) {
             change(request, logs, new TopicChange.Delete(request.name(0)));
         }
     }
 
-    private static void change(AdminRequest request, Logs logs, TopicChange change) {
+    private static void change(AdminRequest request, TopicStore logs, TopicChange change) {
         change(request, logs, change, () -> request.answer(200, Map.of("name", change.name())));
     }
 
-    private static void change(AdminRequest request, Logs logs, TopicChange change, Runnable then) {
-        Consumer<TopicOutcome> answer =
+    private static void change(AdminRequest request, TopicStore logs, TopicChange change, Runnable then) {
+        Consumer<TopicChangeOutcome> answer =
                 request.onLoop(
                         outcome -> {
                             switch (outcome) {
-                                case TopicOutcome.Done _ -> then.run();
-                                case TopicOutcome.Refused(var reason, String message) ->
+                                case TopicChangeOutcome.Done _ -> then.run();
+                                case TopicChangeOutcome.Rejected(var reason, String message) ->
                                         request.error(status(reason), reason.name(), message, "");
-                                case TopicOutcome.Unknown(String message) ->
+                                case TopicChangeOutcome.Unknown(String message) ->
                                         request.error(
                                                 503, "UNKNOWN", message, "the same call again");
                             }
@@ -180,12 +180,12 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
                             Audit.note(
                                     request.principal(),
                                     change.toString(),
-                                    outcome instanceof TopicOutcome.Done ? "done" : "not done");
+                                    outcome instanceof TopicChangeOutcome.Done ? "done" : "not done");
                             answer.accept(outcome);
                         });
     }
 
-    private static int status(TopicOutcome.Reason reason) {
+    private static int status(TopicChangeOutcome.Reason reason) {
         return switch (reason) {
             case EXISTS -> 409;
             case NOT_FOUND -> 404;
@@ -194,8 +194,8 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
         };
     }
 
-    private static void groups(AdminRequest request, Groups groups) {
-        Consumer<List<Groups.Group>> answer =
+    private static void groups(AdminRequest request, ConsumerGroupAdmin groups) {
+        Consumer<List<ConsumerGroupAdmin.Group>> answer =
                 request.onLoop(
                         all ->
                                 request.answer(
@@ -203,7 +203,7 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
                                         Map.of(
                                                 "items",
                                                 all.stream().map(LogCalls::item).toList())));
-        respond(request, groups.all(), answer);
+        respond(request, groups.list(), answer);
     }
 
     private static <T> void respond(
@@ -214,7 +214,7 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
                                 request.error(
                                         503,
                                         "UNAVAILABLE",
-                                        Groups.UNAVAILABLE,
+                                        ConsumerGroupAdmin.UNAVAILABLE,
                                         "the same call again"));
         result.whenComplete(
                 (value, cause) -> {
@@ -226,7 +226,7 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
                 });
     }
 
-    private static Map<String, Object> item(Groups.Group group) {
+    private static Map<String, Object> item(ConsumerGroupAdmin.Group group) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("name", group.name());
         fields.put("state", group.state());
@@ -234,11 +234,11 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
         return fields;
     }
 
-    private static void group(AdminRequest request, Groups groups) {
-        Consumer<Groups.Details> answer =
+    private static void group(AdminRequest request, ConsumerGroupAdmin groups) {
+        Consumer<ConsumerGroupAdmin.Details> answer =
                 request.onLoop(
                         details -> {
-                            if (details.members().isEmpty() && details.positions().isEmpty()) {
+                            if (details.members().isEmpty() && details.offsets().isEmpty()) {
                                 request.error(
                                         404,
                                         "no-group",
@@ -248,10 +248,10 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
                                 request.answer(200, fields(details));
                             }
                         });
-        respond(request, groups.details(request.name(0)), answer);
+        respond(request, groups.describe(request.name(0)), answer);
     }
 
-    private void reset(AdminRequest request, Groups served) {
+    private void reset(AdminRequest request, ConsumerGroupAdmin served) {
         TopicView topic = logs == null ? null : logs.topics().topic(request.name(1));
         if (topic == null) {
             request.error(404, "no-topic", "there is no topic '" + request.name(1) + "'", "");
@@ -260,26 +260,26 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
         request.body(
                 MessagingDoor.BODY_BYTES,
                 body -> {
-                    Groups.Target to = target(body.neededText("to"));
+                    ConsumerGroupAdmin.ResetTarget to = target(body.neededText("to"));
                     boolean dryRun = body.flag("dryRun", false);
                     body.noOthers();
-                    Consumer<Groups.Reset> answer =
+                    Consumer<ConsumerGroupAdmin.ResetOutcome> answer =
                             request.onLoop(outcome -> moved(request, topic, outcome, dryRun));
-                    served.reset(request.name(0), topic, to, dryRun).thenAccept(answer);
+                    served.resetOffsets(request.name(0), topic, to, dryRun).thenAccept(answer);
                 });
     }
 
-    private static Groups.Target target(String to) throws BadRequestException {
+    private static ConsumerGroupAdmin.ResetTarget target(String to) throws BadRequestException {
         if (to.equals("earliest")) {
-            return new Groups.Target.Earliest();
+            return new ConsumerGroupAdmin.ResetTarget.Earliest();
         }
         if (to.equals("latest")) {
-            return new Groups.Target.Latest();
+            return new ConsumerGroupAdmin.ResetTarget.Latest();
         }
         try {
             return to.matches("\\d+")
-                    ? new Groups.Target.Offset(Long.parseLong(to))
-                    : new Groups.Target.Since(OffsetDateTime.parse(to).toInstant().toEpochMilli());
+                    ? new ConsumerGroupAdmin.ResetTarget.Offset(Long.parseLong(to))
+                    : new ConsumerGroupAdmin.ResetTarget.Since(OffsetDateTime.parse(to).toInstant().toEpochMilli());
         } catch (DateTimeParseException | NumberFormatException e) {
             throw new BadRequestException(
                     "bad-target",
@@ -289,19 +289,19 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
     }
 
     private static void moved(
-            AdminRequest request, TopicView topic, Groups.Reset outcome, boolean dryRun) {
+            AdminRequest request, TopicView topic, ConsumerGroupAdmin.ResetOutcome outcome, boolean dryRun) {
         if (!dryRun) {
             Audit.note(
                     request.principal(),
                     "offsets of group %s in topic %s".formatted(request.name(0), topic.name()),
-                    outcome instanceof Groups.Reset.Done ? "done" : "not done");
+                    outcome instanceof ConsumerGroupAdmin.ResetOutcome.Done ? "done" : "not done");
         }
         switch (outcome) {
-            case Groups.Reset.Refused(String message) ->
+            case ConsumerGroupAdmin.ResetOutcome.Rejected(String message) ->
                     request.error(409, "not-moved", message, "");
-            case Groups.Reset.Done(List<Groups.Move> moves) -> {
+            case ConsumerGroupAdmin.ResetOutcome.Done(List<ConsumerGroupAdmin.OffsetChange> moves) -> {
                 List<Map<String, Object>> partitions = new ArrayList<>();
-                for (Groups.Move move : moves) {
+                for (ConsumerGroupAdmin.OffsetChange move : moves) {
                     Map<String, Object> fields = new LinkedHashMap<>();
                     fields.put("partition", move.partition());
                     fields.put("from", move.from());
@@ -313,9 +313,9 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
         }
     }
 
-    private static Map<String, Object> fields(Groups.Details details) {
+    private static Map<String, Object> fields(ConsumerGroupAdmin.Details details) {
         List<Map<String, Object>> members = new ArrayList<>();
-        for (Groups.Member member : details.members()) {
+        for (ConsumerGroupAdmin.Member member : details.members()) {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("id", member.id());
             fields.put("client", member.client());
@@ -323,7 +323,7 @@ record LogCalls(@Nullable Logs logs, @Nullable Groups groups) {
             members.add(fields);
         }
         List<Map<String, Object>> positions = new ArrayList<>();
-        for (Groups.Position position : details.positions()) {
+        for (ConsumerGroupAdmin.GroupOffset position : details.offsets()) {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("topic", position.topic());
             fields.put("partition", position.partition());

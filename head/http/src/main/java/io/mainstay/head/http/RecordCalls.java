@@ -1,9 +1,9 @@
 package io.mainstay.head.http;
 
-import io.mainstay.log.api.LogPosition;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.RecordSearch;
-import io.mainstay.log.api.RecordSearch.Seen;
+import io.mainstay.log.api.RecordSearch.RecordPreview;
 import io.mainstay.log.api.TopicView;
 
 import org.jspecify.annotations.Nullable;
@@ -27,12 +27,12 @@ final class RecordCalls {
 
     private RecordCalls() {}
 
-    static void look(AdminRequest request, Logs logs) throws BadRequestException {
+    static void look(AdminRequest request, TopicStore logs) throws BadRequestException {
         TopicView topic = logs.topics().topic(request.name(0));
         String partition = request.name(1);
         int index = partition.matches("\\d{1,9}") ? Integer.parseInt(partition) : -1;
-        boolean known = topic != null && index >= 0 && topic.has(index);
-        LogPosition position = topic == null || !known ? null : logs.latest(topic, index);
+        boolean known = topic != null && index >= 0 && topic.hasPartition(index);
+        PartitionOffsets position = topic == null || !known ? null : logs.localOffsets(topic, index);
         if (topic == null || position == null) {
             request.error(
                     known ? 503 : 404,
@@ -60,7 +60,7 @@ final class RecordCalls {
     }
 
     /// Of the latest ones, too, the oldest comes first.
-    private static long offset(String from, LogPosition position, int count) {
+    private static long offset(String from, PartitionOffsets position, int count) {
         return switch (from) {
             case "earliest" -> position.start();
             case "latest" -> Math.max(position.start(), position.end() - count);
@@ -83,8 +83,8 @@ final class RecordCalls {
     }
 
     private static void answer(AdminRequest request, RecordSearch.Result result) {
-        if (!result.problem().isEmpty()) {
-            request.error(409, "not-read", result.problem(), "");
+        if (!result.error().isEmpty()) {
+            request.error(409, "not-read", result.error(), "");
             return;
         }
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -93,7 +93,7 @@ final class RecordCalls {
         request.answer(200, fields);
     }
 
-    private static Map<String, @Nullable Object> item(Seen record) {
+    private static Map<String, @Nullable Object> item(RecordPreview record) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("offset", record.offset());
         fields.put("timeMs", record.timeMs());

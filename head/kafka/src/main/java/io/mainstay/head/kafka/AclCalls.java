@@ -2,7 +2,7 @@ package io.mainstay.head.kafka;
 
 import static java.util.stream.Collectors.joining;
 
-import io.mainstay.log.api.Acl;
+import io.mainstay.log.api.KafkaAcl;
 import io.mainstay.log.api.AclStore;
 
 import org.apache.kafka.common.acl.AclOperation;
@@ -39,14 +39,14 @@ record AclCalls(AclStore acls) {
     private static final Logger AUDIT = LoggerFactory.getLogger("audit");
     private static final int MOST_CHARACTERS = 1_024;
     private static final int NAMED = 10;
-    private static final Set<Byte> RESOURCES = Set.of(Acl.TOPIC, Acl.GROUP, Acl.PRODUCER);
+    private static final Set<Byte> RESOURCES = Set.of(KafkaAcl.TOPIC, KafkaAcl.GROUP, KafkaAcl.TRANSACTIONAL_ID);
 
     void create(Call call) {
         CreateAclsResponseData answer = new CreateAclsResponseData();
-        List<Acl> added = new ArrayList<>();
+        List<KafkaAcl> added = new ArrayList<>();
         for (AclCreation wish : call.data(CreateAclsRequestData.class).creations()) {
-            Acl acl =
-                    new Acl(
+            KafkaAcl acl =
+                    new KafkaAcl(
                             wish.resourceType(),
                             wish.resourcePatternType(),
                             wish.resourceName(),
@@ -82,8 +82,8 @@ record AclCalls(AclStore acls) {
     }
 
     /// Control characters are replaced, so that no name forges a line.
-    private static void note(Call call, String what, Collection<Acl> acls, String problem) {
-        String names = acls.stream().limit(NAMED).map(Acl::toString).collect(joining(", "));
+    private static void note(Call call, String what, Collection<KafkaAcl> acls, String problem) {
+        String names = acls.stream().limit(NAMED).map(KafkaAcl::toString).collect(joining(", "));
         AUDIT.info(
                 "{} {} ACLs ({}) by {}: {}",
                 what,
@@ -98,11 +98,11 @@ record AclCalls(AclStore acls) {
     }
 
     /// What would never have an effect is refused, so that nobody relies on it.
-    private static @Nullable String wrong(Acl acl) {
+    private static @Nullable String wrong(KafkaAcl acl) {
         if (!RESOURCES.contains(acl.resource())) {
             return "ACLs are of topics, groups and transactional ids; what concerns the whole cluster goes by the roles of users";
         }
-        if (acl.pattern() != Acl.LITERAL && acl.pattern() != Acl.PREFIXED) {
+        if (acl.pattern() != KafkaAcl.LITERAL && acl.pattern() != KafkaAcl.PREFIXED) {
             return "the pattern is literal or prefixed";
         }
         if (acl.name().isEmpty() || acl.name().length() > MOST_CHARACTERS) {
@@ -117,7 +117,7 @@ record AclCalls(AclStore acls) {
         if (operation == AclOperation.ANY || operation == AclOperation.UNKNOWN) {
             return "there is no such operation";
         }
-        return acl.permission() == Acl.ALLOW || acl.permission() == Acl.DENY
+        return acl.permission() == KafkaAcl.ALLOW || acl.permission() == KafkaAcl.DENY
                 ? null
                 : "an ACL allows or denies";
     }
@@ -136,7 +136,7 @@ record AclCalls(AclStore acls) {
         DescribeAclsResponseData answer = new DescribeAclsResponseData();
         DescribeAclsResource last = null;
         // They are in the order of their resources.
-        for (Acl acl : acls.present().all()) {
+        for (KafkaAcl acl : acls.current().all()) {
             if (!filter.fits(acl)) {
                 continue;
             }
@@ -164,7 +164,7 @@ record AclCalls(AclStore acls) {
 
     void delete(Call call) {
         DeleteAclsResponseData answer = new DeleteAclsResponseData();
-        Set<Acl> removed = new TreeSet<>();
+        Set<KafkaAcl> removed = new TreeSet<>();
         for (DeleteAclsFilter asked : call.data(DeleteAclsRequestData.class).filters()) {
             Filter filter =
                     new Filter(
@@ -184,7 +184,7 @@ record AclCalls(AclStore acls) {
                                                 "The filter has an unknown type or operation"));
                 continue;
             }
-            for (Acl acl : acls.present().all()) {
+            for (KafkaAcl acl : acls.current().all()) {
                 if (filter.fits(acl)) {
                     removed.add(acl);
                     result.matchingAcls()
@@ -236,7 +236,7 @@ record AclCalls(AclStore acls) {
                     || AclPermissionType.fromCode(permission).isUnknown();
         }
 
-        boolean fits(Acl acl) {
+        boolean fits(KafkaAcl acl) {
             return (resource == ANY || resource == acl.resource())
                     && isNamed(acl)
                     && (principal == null || principal.equals(acl.principal()))
@@ -246,9 +246,9 @@ record AclCalls(AclStore acls) {
                             || permission == acl.permission());
         }
 
-        private boolean isNamed(Acl acl) {
+        private boolean isNamed(KafkaAcl acl) {
             if (pattern == PatternType.MATCH.code()) {
-                return name == null || acl.covers(acl.resource(), name);
+                return name == null || acl.matchesResource(acl.resource(), name);
             }
             return (pattern == PatternType.ANY.code() || pattern == acl.pattern())
                     && (name == null || name.equals(acl.name()));

@@ -2,10 +2,10 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.Principal;
-import io.mainstay.log.api.Acl;
+import io.mainstay.log.api.KafkaAcl;
 import io.mainstay.log.api.AclStore;
-import io.mainstay.log.api.Acls;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.AclSet;
+import io.mainstay.log.api.TopicStore;
 
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
@@ -32,13 +32,13 @@ import java.util.function.UnaryOperator;
 ///
 /// A request that needs something that its sender may not is refused as a whole; but of several topics in a produce or metadata request only those are refused, and lists
 /// leave out what the client may not see.
-record AclGate(Logs logs, AclStore store) {
+record AclGate(TopicStore logs, AclStore store) {
 
     /// Begins what is allowed.
     ///
     /// @param handler takes it
     void pass(Call call, Principal user, BiConsumer<Call, Permissions> handler) {
-        Acls acls = store.present();
+        AclSet acls = store.current();
         String host = acls.isEmpty() ? "" : call.context().clientAddress().getHostAddress();
         Permissions permissions = new Permissions(user, acls, host);
         if (acls.isEmpty() || user.role() == Role.ADMIN) {
@@ -89,8 +89,8 @@ record AclGate(Logs logs, AclStore store) {
         for (AclNeeds.Need need : needs) {
             if (!client.may(need.operation(), need.resource(), need.name())) {
                 return switch (need.resource()) {
-                    case Acl.GROUP -> Errors.GROUP_AUTHORIZATION_FAILED.exception();
-                    case Acl.PRODUCER -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception();
+                    case KafkaAcl.GROUP -> Errors.GROUP_AUTHORIZATION_FAILED.exception();
+                    case KafkaAcl.TRANSACTIONAL_ID -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception();
                     default -> Errors.TOPIC_AUTHORIZATION_FAILED.exception();
                 };
             }
@@ -102,7 +102,7 @@ record AclGate(Logs logs, AclStore store) {
         if (message instanceof ListGroupsResponseData groups) {
             groups.setGroups(
                     groups.groups().stream()
-                            .filter(each -> client.may(Acl.DESCRIBE, Acl.GROUP, each.groupId()))
+                            .filter(each -> client.may(KafkaAcl.DESCRIBE, KafkaAcl.GROUP, each.groupId()))
                             .toList());
         } else if (message instanceof DescribeLogDirsResponseData directories) {
             directories
@@ -113,8 +113,8 @@ record AclGate(Logs logs, AclStore store) {
                                             .removeIf(
                                                     topic ->
                                                             !client.may(
-                                                                    Acl.DESCRIBE,
-                                                                    Acl.TOPIC,
+                                                                    KafkaAcl.DESCRIBE,
+                                                                    KafkaAcl.TOPIC,
                                                                     topic.name())));
         } else if (message instanceof ListTransactionsResponseData producers) {
             producers.setTransactionStates(
@@ -122,8 +122,8 @@ record AclGate(Logs logs, AclStore store) {
                             .filter(
                                     each ->
                                             client.may(
-                                                    Acl.DESCRIBE,
-                                                    Acl.PRODUCER,
+                                                    KafkaAcl.DESCRIBE,
+                                                    KafkaAcl.TRANSACTIONAL_ID,
                                                     each.transactionalId()))
                             .toList());
         }
@@ -132,14 +132,14 @@ record AclGate(Logs logs, AclStore store) {
 
     private void produce(Client client, ProduceRequestData asked, Consumer<Call> next) {
         String producer = asked.transactionalId();
-        if (producer != null && !client.may(Acl.WRITE, Acl.PRODUCER, producer)) {
+        if (producer != null && !client.may(KafkaAcl.WRITE, KafkaAcl.TRANSACTIONAL_ID, producer)) {
             client.call().refuse(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception());
             return;
         }
         List<TopicProduceResponse> refused = new ArrayList<>();
         for (TopicProduceData topic : List.copyOf(asked.topicData())) {
             String name = AclNeeds.name(logs.topics(), topic.name(), topic.topicId());
-            if (name != null && !client.may(Acl.WRITE, Acl.TOPIC, name)) {
+            if (name != null && !client.may(KafkaAcl.WRITE, KafkaAcl.TOPIC, name)) {
                 asked.topicData().remove(topic);
                 refused.add(refused(topic));
             }

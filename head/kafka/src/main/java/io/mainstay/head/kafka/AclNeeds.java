@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.Acl;
+import io.mainstay.log.api.KafkaAcl;
 import io.mainstay.log.api.GroupSetting;
 import io.mainstay.log.api.TopicView;
 import io.mainstay.log.api.TopicsView;
@@ -97,15 +97,15 @@ final class AclNeeds {
     }
 
     private void topic(byte operation, @Nullable String name) {
-        need(operation, Acl.TOPIC, name);
+        need(operation, KafkaAcl.TOPIC, name);
     }
 
     private void group(byte operation, @Nullable String name) {
-        need(operation, Acl.GROUP, name);
+        need(operation, KafkaAcl.GROUP, name);
     }
 
     private void producer(byte operation, @Nullable String name) {
-        need(operation, Acl.PRODUCER, name);
+        need(operation, KafkaAcl.TRANSACTIONAL_ID, name);
     }
 
     private void need(byte operation, byte resource, @Nullable String name) {
@@ -121,34 +121,34 @@ final class AclNeeds {
                             .forEach(
                                     each ->
                                             topic(
-                                                    Acl.READ,
+                                                    KafkaAcl.READ,
                                                     name(topics, each.topic(), each.topicId())));
             case ListOffsetsRequestData list ->
-                    list.topics().forEach(each -> topic(Acl.DESCRIBE, each.name()));
+                    list.topics().forEach(each -> topic(KafkaAcl.DESCRIBE, each.name()));
             case OffsetForLeaderEpochRequestData epochs ->
-                    epochs.topics().forEach(each -> topic(Acl.DESCRIBE, each.topic()));
+                    epochs.topics().forEach(each -> topic(KafkaAcl.DESCRIBE, each.topic()));
             case DeleteRecordsRequestData delete ->
-                    delete.topics().forEach(each -> topic(Acl.DELETE, each.name()));
+                    delete.topics().forEach(each -> topic(KafkaAcl.DELETE, each.name()));
             case CreateTopicsRequestData create ->
-                    create.topics().forEach(each -> topic(Acl.CREATE, each.name()));
+                    create.topics().forEach(each -> topic(KafkaAcl.CREATE, each.name()));
             case CreatePartitionsRequestData grow ->
-                    grow.topics().forEach(each -> topic(Acl.ALTER, each.name()));
+                    grow.topics().forEach(each -> topic(KafkaAcl.ALTER, each.name()));
             case DeleteTopicsRequestData delete -> {
-                delete.topicNames().forEach(each -> topic(Acl.DELETE, each));
+                delete.topicNames().forEach(each -> topic(KafkaAcl.DELETE, each));
                 delete.topics()
                         .forEach(
                                 each ->
                                         topic(
-                                                Acl.DELETE,
+                                                KafkaAcl.DELETE,
                                                 name(topics, each.name(), each.topicId())));
             }
             case ElectLeadersRequestData elect -> {
                 if (elect.topicPartitions() != null) {
-                    elect.topicPartitions().forEach(each -> topic(Acl.ALTER, each.topic()));
+                    elect.topicPartitions().forEach(each -> topic(KafkaAcl.ALTER, each.topic()));
                 }
             }
             case AlterPartitionReassignmentsRequestData move ->
-                    move.topics().forEach(each -> topic(Acl.ALTER, each.name()));
+                    move.topics().forEach(each -> topic(KafkaAcl.ALTER, each.name()));
             // What may not be seen is left out of the answer.
             case DescribeLogDirsRequestData _ -> {}
             case ListPartitionReassignmentsRequestData _ -> {}
@@ -170,7 +170,7 @@ final class AclNeeds {
                             .forEach(
                                     each ->
                                             setting(
-                                                    Acl.DESCRIBE_CONFIGS,
+                                                    KafkaAcl.DESCRIBE_CONFIGS,
                                                     each.resourceType(),
                                                     each.resourceName()));
             case AlterConfigsRequestData alter ->
@@ -178,7 +178,7 @@ final class AclNeeds {
                             .forEach(
                                     each -> {
                                         setting(
-                                                Acl.ALTER_CONFIGS,
+                                                KafkaAcl.ALTER_CONFIGS,
                                                 each.resourceType(),
                                                 each.resourceName());
                                         each.configs()
@@ -194,7 +194,7 @@ final class AclNeeds {
                             .forEach(
                                     each -> {
                                         setting(
-                                                Acl.ALTER_CONFIGS,
+                                                KafkaAcl.ALTER_CONFIGS,
                                                 each.resourceType(),
                                                 each.resourceName());
                                         each.configs()
@@ -223,51 +223,51 @@ final class AclNeeds {
     /// The node creates a group's dead letter topic and writes to it on behalf of the user who names it.
     private void deadLetters(byte type, String key, @Nullable String value) {
         if (GroupConfigs.isGroup(type)
-                && key.equals(GroupSetting.DEAD_LETTERS.key())
+                && key.equals(GroupSetting.DEAD_LETTER_TOPIC.key())
                 && value != null
                 && !value.isBlank()) {
             String name = value.strip();
-            topic(Acl.WRITE, name);
+            topic(KafkaAcl.WRITE, name);
             if (topics.topic(name) == null) {
-                topic(Acl.CREATE, name);
+                topic(KafkaAcl.CREATE, name);
             }
         }
     }
 
     private boolean ofGroups(ApiMessage asked) {
         switch (asked) {
-            case JoinGroupRequestData join -> group(Acl.READ, join.groupId());
-            case SyncGroupRequestData sync -> group(Acl.READ, sync.groupId());
-            case HeartbeatRequestData beat -> group(Acl.READ, beat.groupId());
-            case LeaveGroupRequestData leave -> group(Acl.READ, leave.groupId());
+            case JoinGroupRequestData join -> group(KafkaAcl.READ, join.groupId());
+            case SyncGroupRequestData sync -> group(KafkaAcl.READ, sync.groupId());
+            case HeartbeatRequestData beat -> group(KafkaAcl.READ, beat.groupId());
+            case LeaveGroupRequestData leave -> group(KafkaAcl.READ, leave.groupId());
             case ConsumerGroupHeartbeatRequestData beat -> {
-                group(Acl.READ, beat.groupId());
+                group(KafkaAcl.READ, beat.groupId());
                 if (beat.subscribedTopicNames() != null) {
-                    beat.subscribedTopicNames().forEach(each -> topic(Acl.DESCRIBE, each));
+                    beat.subscribedTopicNames().forEach(each -> topic(KafkaAcl.DESCRIBE, each));
                 }
             }
             case OffsetCommitRequestData commit -> {
-                group(Acl.READ, commit.groupId());
+                group(KafkaAcl.READ, commit.groupId());
                 commit.topics()
                         .forEach(
-                                each -> topic(Acl.READ, name(topics, each.name(), each.topicId())));
+                                each -> topic(KafkaAcl.READ, name(topics, each.name(), each.topicId())));
             }
             case OffsetFetchRequestData fetch -> {
                 if (fetch.groups().isEmpty()) {
-                    group(Acl.DESCRIBE, fetch.groupId());
+                    group(KafkaAcl.DESCRIBE, fetch.groupId());
                 }
-                fetch.groups().forEach(each -> group(Acl.DESCRIBE, each.groupId()));
+                fetch.groups().forEach(each -> group(KafkaAcl.DESCRIBE, each.groupId()));
             }
             case OffsetDeleteRequestData delete -> {
-                group(Acl.DELETE, delete.groupId());
-                delete.topics().forEach(each -> topic(Acl.READ, each.name()));
+                group(KafkaAcl.DELETE, delete.groupId());
+                delete.topics().forEach(each -> topic(KafkaAcl.READ, each.name()));
             }
             case DescribeGroupsRequestData describe ->
-                    describe.groups().forEach(each -> group(Acl.DESCRIBE, each));
+                    describe.groups().forEach(each -> group(KafkaAcl.DESCRIBE, each));
             case ConsumerGroupDescribeRequestData describe ->
-                    describe.groupIds().forEach(each -> group(Acl.DESCRIBE, each));
+                    describe.groupIds().forEach(each -> group(KafkaAcl.DESCRIBE, each));
             case DeleteGroupsRequestData delete ->
-                    delete.groupsNames().forEach(each -> group(Acl.DELETE, each));
+                    delete.groupsNames().forEach(each -> group(KafkaAcl.DELETE, each));
             // What may not be seen is left out of the answer.
             case ListGroupsRequestData _ -> {}
             default -> {
@@ -280,31 +280,31 @@ final class AclNeeds {
     private boolean ofShares(ApiMessage asked) {
         switch (asked) {
             case ShareGroupHeartbeatRequestData beat -> {
-                group(Acl.READ, beat.groupId());
+                group(KafkaAcl.READ, beat.groupId());
                 if (beat.subscribedTopicNames() != null) {
-                    beat.subscribedTopicNames().forEach(each -> topic(Acl.DESCRIBE, each));
+                    beat.subscribedTopicNames().forEach(each -> topic(KafkaAcl.DESCRIBE, each));
                 }
             }
             case ShareFetchRequestData fetch -> {
-                group(Acl.READ, fetch.groupId());
-                fetch.topics().forEach(each -> topic(Acl.READ, name(topics, null, each.topicId())));
+                group(KafkaAcl.READ, fetch.groupId());
+                fetch.topics().forEach(each -> topic(KafkaAcl.READ, name(topics, null, each.topicId())));
             }
             case ShareAcknowledgeRequestData settle -> {
-                group(Acl.READ, settle.groupId());
+                group(KafkaAcl.READ, settle.groupId());
                 settle.topics()
-                        .forEach(each -> topic(Acl.READ, name(topics, null, each.topicId())));
+                        .forEach(each -> topic(KafkaAcl.READ, name(topics, null, each.topicId())));
             }
             case ShareGroupDescribeRequestData describe ->
-                    describe.groupIds().forEach(each -> group(Acl.DESCRIBE, each));
+                    describe.groupIds().forEach(each -> group(KafkaAcl.DESCRIBE, each));
             case DescribeShareGroupOffsetsRequestData describe ->
-                    describe.groups().forEach(each -> group(Acl.DESCRIBE, each.groupId()));
+                    describe.groups().forEach(each -> group(KafkaAcl.DESCRIBE, each.groupId()));
             case AlterShareGroupOffsetsRequestData alter -> {
-                group(Acl.READ, alter.groupId());
-                alter.topics().forEach(each -> topic(Acl.READ, each.topicName()));
+                group(KafkaAcl.READ, alter.groupId());
+                alter.topics().forEach(each -> topic(KafkaAcl.READ, each.topicName()));
             }
             case DeleteShareGroupOffsetsRequestData delete -> {
-                group(Acl.DELETE, delete.groupId());
-                delete.topics().forEach(each -> topic(Acl.READ, each.topicName()));
+                group(KafkaAcl.DELETE, delete.groupId());
+                delete.topics().forEach(each -> topic(KafkaAcl.READ, each.topicName()));
             }
             default -> {
                 return false;
@@ -318,39 +318,39 @@ final class AclNeeds {
             case FindCoordinatorRequestData find -> {
                 byte type =
                         find.keyType() == CoordinatorType.TRANSACTION.id()
-                                ? Acl.PRODUCER
-                                : Acl.GROUP;
+                                ? KafkaAcl.TRANSACTIONAL_ID
+                                : KafkaAcl.GROUP;
                 if (find.coordinatorKeys().isEmpty()) {
-                    need(Acl.DESCRIBE, type, find.key());
+                    need(KafkaAcl.DESCRIBE, type, find.key());
                 }
-                find.coordinatorKeys().forEach(each -> need(Acl.DESCRIBE, type, each));
+                find.coordinatorKeys().forEach(each -> need(KafkaAcl.DESCRIBE, type, each));
             }
-            case InitProducerIdRequestData begin -> producer(Acl.WRITE, begin.transactionalId());
+            case InitProducerIdRequestData begin -> producer(KafkaAcl.WRITE, begin.transactionalId());
             case AddPartitionsToTxnRequestData add -> {
-                producer(Acl.WRITE, add.v3AndBelowTransactionalId());
-                add.v3AndBelowTopics().forEach(each -> topic(Acl.WRITE, each.name()));
+                producer(KafkaAcl.WRITE, add.v3AndBelowTransactionalId());
+                add.v3AndBelowTopics().forEach(each -> topic(KafkaAcl.WRITE, each.name()));
             }
             case AddOffsetsToTxnRequestData add -> {
-                producer(Acl.WRITE, add.transactionalId());
-                group(Acl.READ, add.groupId());
+                producer(KafkaAcl.WRITE, add.transactionalId());
+                group(KafkaAcl.READ, add.groupId());
             }
             case TxnOffsetCommitRequestData commit -> {
-                producer(Acl.WRITE, commit.transactionalId());
-                group(Acl.READ, commit.groupId());
-                commit.topics().forEach(each -> topic(Acl.READ, each.name()));
+                producer(KafkaAcl.WRITE, commit.transactionalId());
+                group(KafkaAcl.READ, commit.groupId());
+                commit.topics().forEach(each -> topic(KafkaAcl.READ, each.name()));
             }
-            case EndTxnRequestData end -> producer(Acl.WRITE, end.transactionalId());
+            case EndTxnRequestData end -> producer(KafkaAcl.WRITE, end.transactionalId());
             case DescribeTransactionsRequestData describe ->
-                    describe.transactionalIds().forEach(each -> producer(Acl.DESCRIBE, each));
+                    describe.transactionalIds().forEach(each -> producer(KafkaAcl.DESCRIBE, each));
             case DescribeProducersRequestData describe ->
-                    describe.topics().forEach(each -> topic(Acl.READ, each.name()));
+                    describe.topics().forEach(each -> topic(KafkaAcl.READ, each.name()));
             case WriteTxnMarkersRequestData end ->
                     end.markers()
                             .forEach(
                                     marker ->
                                             marker.topics()
                                                     .forEach(
-                                                            each -> topic(Acl.ALTER, each.name())));
+                                                            each -> topic(KafkaAcl.ALTER, each.name())));
             case ListTransactionsRequestData _ -> {}
             default -> {
                 return false;

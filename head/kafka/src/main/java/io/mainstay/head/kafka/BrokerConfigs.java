@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.Logs;
-import io.mainstay.log.api.Replication;
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.api.ReplicationStatus;
 import io.mainstay.log.api.TopicSetting;
 
 import org.apache.kafka.common.config.ConfigResource;
@@ -19,7 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /// Describes a node with the keys of a Kafka broker. All are read-only.
-record BrokerConfigs(KafkaConfig config, Logs logs, Brokers brokers) {
+record BrokerConfigs(KafkaConfig config, TopicStore logs, Brokers brokers) {
 
     /// The largest number of replicas that a partition has.
     private static final int MAX_REPLICAS = 3;
@@ -78,9 +78,9 @@ record BrokerConfigs(KafkaConfig config, Logs logs, Brokers brokers) {
         if (name.isEmpty()) {
             return;
         }
-        if (!name.equals(Integer.toString(logs.node()))) {
+        if (!name.equals(Integer.toString(logs.nodeId()))) {
             result.setErrorCode(Errors.INVALID_REQUEST.code())
-                    .setErrorMessage("This is broker %d, not '%s'".formatted(logs.node(), name));
+                    .setErrorMessage("This is broker %d, not '%s'".formatted(logs.nodeId(), name));
             return;
         }
         boolean synonyms = call.data(DescribeConfigsRequestData.class).includeSynonyms();
@@ -111,10 +111,10 @@ record BrokerConfigs(KafkaConfig config, Logs logs, Brokers brokers) {
         int replicas = Math.min(MAX_REPLICAS, logs.replication().nodes().size());
         List<Entry> all = new ArrayList<>(FIXED);
         TOPIC_DEFAULTS.forEach(
-                one -> all.add(new Entry(one.key(), one.type(), one.setting().usual())));
+                one -> all.add(new Entry(one.key(), one.type(), one.setting().defaultValue())));
         all.add(new Entry("auto.create.topics.enable", ConfigType.BOOLEAN, config.createTopics()));
-        all.add(new Entry("broker.id", ConfigType.INT, logs.node()));
-        all.add(new Entry("node.id", ConfigType.INT, logs.node()));
+        all.add(new Entry("broker.id", ConfigType.INT, logs.nodeId()));
+        all.add(new Entry("node.id", ConfigType.INT, logs.nodeId()));
         all.add(new Entry("default.replication.factor", ConfigType.INT, replicas));
         all.add(new Entry("offsets.topic.replication.factor", ConfigType.SHORT, replicas));
         all.add(new Entry("transaction.state.log.replication.factor", ConfigType.SHORT, replicas));
@@ -126,9 +126,9 @@ record BrokerConfigs(KafkaConfig config, Logs logs, Brokers brokers) {
                         ConfigType.INT,
                         config.transactionMaxTimeoutMs()));
         all.add(new Entry("num.partitions", ConfigType.INT, config.partitions()));
-        all.add(new Entry("replica.lag.time.max.ms", ConfigType.LONG, Replication.MAX_LAG_MS));
+        all.add(new Entry("replica.lag.time.max.ms", ConfigType.LONG, ReplicationStatus.MAX_LAG_MS));
         all.add(new Entry("socket.request.max.bytes", ConfigType.INT, config.maxRequestBytes()));
-        Advertised here = brokers.of(logs.node(), call);
+        Advertised here = brokers.of(logs.nodeId(), call);
         if (here != null) {
             String listener = call.context().listenerName();
             String address = "%s://%s:%d".formatted(listener, here.host(), here.port());

@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.TopicStore;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,12 +9,12 @@ import java.util.TreeMap;
 
 /// The nodes of the cluster that speak Kafka's protocol, as a client finds them: each at
 /// its address for the listener that the client uses here.
-record Brokers(KafkaConfig config, Logs logs) {
+record Brokers(KafkaConfig config, TopicStore logs) {
 
     /// Those that can be reached, by number, this one among them.
     SortedMap<Integer, Advertised> all(Call call) {
         SortedMap<Integer, Advertised> all = new TreeMap<>();
-        logs.elsewhere(config.listenerOf(call).id())
+        logs.remoteEndpoints(config.listenerOf(call).id())
                 .forEach(
                         (node, address) -> {
                             Advertised there = Advertised.parse(address);
@@ -22,13 +22,13 @@ record Brokers(KafkaConfig config, Logs logs) {
                                 all.put(node, there);
                             }
                         });
-        all.put(logs.node(), here(call));
+        all.put(logs.nodeId(), here(call));
         return all;
     }
 
     /// Of a node; `null` if it cannot be reached.
     @Nullable Advertised of(int node, Call call) {
-        return node == logs.node() ? here(call) : all(call).get(node);
+        return node == logs.nodeId() ? here(call) : all(call).get(node);
     }
 
     /// Where the client finds this node: where it did so before, if nothing else is said.

@@ -3,13 +3,13 @@ package io.mainstay.head.kafka;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.Principal;
 import io.mainstay.log.api.AclStore;
-import io.mainstay.log.api.GroupSettings;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.GroupSettingStore;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.PartitionProducers;
 import io.mainstay.log.api.ProducerTransactions;
 import io.mainstay.log.api.QuotaStore;
-import io.mainstay.log.api.ShareGroups;
-import io.mainstay.log.coordinator.ConsumerGroups;
+import io.mainstay.log.api.ShareGroupDelivery;
+import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.log.coordinator.TransactionCoordinator;
 import io.mainstay.platform.Platform;
 
@@ -81,7 +81,7 @@ final class Calls {
     private final AnswersUnderWay answers =
             new AnswersUnderWay(Runtime.getRuntime().maxMemory() / ANSWERS_PART);
 
-    private final RequestMemory produceMemory = new RequestMemory(Logs.MAX_APPEND_BYTES_IN_FLIGHT);
+    private final RequestMemory produceMemory = new RequestMemory(TopicStore.MAX_APPEND_BYTES_IN_FLIGHT);
 
     /// As much as the log admits of large commands, so that producers wait and are not rejected.
     private final RequestMemory requestMemory =
@@ -95,15 +95,15 @@ final class Calls {
 
     Calls(
             KafkaConfig config,
-            Logs logs,
-            ConsumerGroups consumers,
+            TopicStore logs,
+            ConsumerGroupCoordinator consumers,
             ProducerTransactions transactions,
             PartitionProducers producers,
             AccessControl access,
             AclStore acls,
             QuotaStore quotas,
-            ShareGroups shares,
-            GroupSettings groupSettings,
+            ShareGroupDelivery shares,
+            GroupSettingStore groupSettings,
             Platform platform) {
         this.config = config;
         this.transactions = transactions;
@@ -115,8 +115,8 @@ final class Calls {
                         logs,
                         brokers,
                         Map.of(
-                                ConsumerGroups.TOPIC, consumers::ready,
-                                TransactionCoordinator.TOPIC, transactions::ready));
+                                ConsumerGroupCoordinator.TOPIC, consumers::ensureTopic,
+                                TransactionCoordinator.TOPIC, transactions::ensureTopic));
         TopicCalls changes = new TopicCalls(config, logs, topics);
         ConfigCalls settings =
                 new ConfigCalls(
@@ -125,7 +125,7 @@ final class Calls {
                         new BrokerConfigs(config, logs, brokers));
         OffsetCalls offsets = new OffsetCalls(logs, topics);
         served.put(
-                ApiKeys.API_VERSIONS, new VersionCall(this, transactions, logs.node())::versions);
+                ApiKeys.API_VERSIONS, new VersionCall(this, transactions, logs.nodeId())::versions);
         servedByPermissions.put(ApiKeys.METADATA, metadata::metadata);
         servedByPermissions.put(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, metadata::topicPartitions);
         ClusterCalls cluster = new ClusterCalls(config, logs, brokers, platform.clock());

@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.Logs;
-import io.mainstay.log.api.Replication;
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.api.ReplicationStatus;
 import io.mainstay.platform.Clock;
 
 import org.apache.kafka.common.internals.Topic;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.SortedMap;
 
 /// Describes the cluster: its brokers, and the raft group `meta` as Kafka's metadata quorum.
-record ClusterCalls(KafkaConfig config, Logs logs, Brokers brokers, Clock clock) {
+record ClusterCalls(KafkaConfig config, TopicStore logs, Brokers brokers, Clock clock) {
 
     private static final byte BROKER_ENDPOINTS = 1;
     private static final byte CONTROLLER_ENDPOINTS = 2;
@@ -52,7 +52,7 @@ record ClusterCalls(KafkaConfig config, Logs logs, Brokers brokers, Clock clock)
 
     void quorum(Call call) {
         DescribeQuorumRequestData request = call.data(DescribeQuorumRequestData.class);
-        Replication.Quorum quorum = logs.replication().metadataQuorum();
+        ReplicationStatus.Quorum quorum = logs.replication().metadataQuorum();
         boolean ofMetadata =
                 request.topics().size() == 1
                         && request.topics()
@@ -74,7 +74,7 @@ record ClusterCalls(KafkaConfig config, Logs logs, Brokers brokers, Clock clock)
                         .setLeaderEpoch(quorum.epoch())
                         .setHighWatermark(quorum.highWatermark());
         long nowMs = clock.wallMs();
-        for (Replication.Replica replica : quorum.replicas()) {
+        for (ReplicationStatus.Replica replica : quorum.replicas()) {
             boolean fetched = replica.sinceFetchMs() >= 0;
             (replica.voter() ? partition.currentVoters() : partition.observers())
                     .add(

@@ -1,9 +1,9 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.log.api.GroupSetting;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.TopicChange;
-import io.mainstay.log.api.TopicOutcome;
+import io.mainstay.log.api.TopicChangeOutcome;
 import io.mainstay.log.api.TopicSetting;
 import io.mainstay.log.api.TopicView;
 
@@ -38,7 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /// Describes and changes the settings of topics and groups. Those of a node are read-only.
-record ConfigCalls(Logs logs, GroupConfigs groups, BrokerConfigs broker) {
+record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
 
     // Operations of IncrementalAlterConfigs.
     private static final byte SET = 0;
@@ -107,7 +107,7 @@ record ConfigCalls(Logs logs, GroupConfigs groups, BrokerConfigs broker) {
                             .setConfigSource(sourceOf(topic, setting))
                             .setConfigType(typeOf(setting).id());
             if (asked.includeDocumentation()) {
-                one.setDocumentation(setting.meaning());
+                one.setDocumentation(setting.description());
             }
             if (asked.includeSynonyms()) {
                 one.setSynonyms(
@@ -148,7 +148,7 @@ record ConfigCalls(Logs logs, GroupConfigs groups, BrokerConfigs broker) {
             TopicView topic = logs.topics().topic(resource.resourceName());
             if (GroupConfigs.isGroup(resource.resourceType())) {
                 groups.settings()
-                        .of(resource.resourceName())
+                        .overrides(resource.resourceName())
                         .keySet()
                         .forEach(key -> changes.put(key, null));
             } else if (topic != null) {
@@ -217,14 +217,14 @@ record ConfigCalls(Logs logs, GroupConfigs groups, BrokerConfigs broker) {
                             "only settings of topics and groups are changed here; those of a node stand in its configuration"));
         }
         TopicChange change = new TopicChange.Configure(name, changes);
-        return (checkOnly ? logs.check(change) : logs.change(change))
+        return (checkOnly ? logs.dryRun(change) : logs.change(change))
                 .thenApply(
                         outcome ->
                                 switch (outcome) {
-                                    case TopicOutcome.Done _ -> new Told(Errors.NONE, null);
-                                    case TopicOutcome.Refused(var reason, String message) ->
+                                    case TopicChangeOutcome.Done _ -> new Told(Errors.NONE, null);
+                                    case TopicChangeOutcome.Rejected(var reason, String message) ->
                                             new Told(TopicCalls.error(reason), message);
-                                    case TopicOutcome.Unknown(String message) ->
+                                    case TopicChangeOutcome.Unknown(String message) ->
                                             new Told(Errors.REQUEST_TIMED_OUT, message);
                                 });
     }
@@ -301,11 +301,11 @@ record ConfigCalls(Logs logs, GroupConfigs groups, BrokerConfigs broker) {
         if (operation < APPEND || value == null || topic == null || setting == null) {
             return operation == DELETE ? null : value;
         }
-        Set<String> items = new LinkedHashSet<>(TopicSetting.items(topic.setting(setting)));
+        Set<String> items = new LinkedHashSet<>(TopicSetting.splitList(topic.setting(setting)));
         if (operation == APPEND) {
-            items.addAll(TopicSetting.items(value));
+            items.addAll(TopicSetting.splitList(value));
         } else {
-            TopicSetting.items(value).forEach(items::remove);
+            TopicSetting.splitList(value).forEach(items::remove);
         }
         return String.join(",", items);
     }

@@ -1,11 +1,11 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.head.kafka.FetchSession.Part;
-import io.mainstay.log.api.LogPosition;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.ReadOutcome;
 import io.mainstay.log.api.ReadOutcome.AbortedTransaction;
-import io.mainstay.log.api.ReadOutcome.Damaged;
+import io.mainstay.log.api.ReadOutcome.Corrupt;
 import io.mainstay.log.api.ReadOutcome.Found;
 import io.mainstay.log.api.ReadOutcome.NoPartition;
 import io.mainstay.log.api.ReadOutcome.NotLeader;
@@ -70,7 +70,7 @@ final class Fetch {
     /// What was found of a partition.
     ///
     /// @param position `null`: it is not there, or not read here
-    private record Seen(PartitionData data, @Nullable LogPosition position) {
+    private record Seen(PartitionData data, @Nullable PartitionOffsets position) {
 
         boolean hasRecords() {
             return data.records().sizeInBytes() > 0;
@@ -164,7 +164,7 @@ final class Fetch {
 
     private void read(Part part, Answer to) {
         TopicView topic = topic(part);
-        if (topic == null || !topic.has(part.wish().partition())) {
+        if (topic == null || !topic.hasPartition(part.wish().partition())) {
             to.accept(new NoPartition());
             return;
         }
@@ -172,7 +172,7 @@ final class Fetch {
         int left = mostBytes - bytes;
         if (left <= 0) {
             // Its turn comes with the next request.
-            LogPosition position = calls.logs().position(topic, wish.partition());
+            PartitionOffsets position = calls.logs().leaderOffsets(topic, wish.partition());
             to.accept(
                     position == null
                             ? new NotLeader()
@@ -181,7 +181,7 @@ final class Fetch {
         }
         calls.logs()
                 .read(
-                        new Logs.Read(
+                        new TopicStore.ReadRequest(
                                 topic,
                                 wish.partition(),
                                 wish.fetchOffset(),
@@ -202,9 +202,9 @@ final class Fetch {
                         .setPartitionIndex(wish.partition())
                         .setRecords(MemoryRecords.EMPTY)
                         .setHighWatermark(-1);
-        LogPosition known = null;
+        PartitionOffsets known = null;
         switch (outcome) {
-            case Found(LogPosition position, StoredRecords records, var aborted) -> {
+            case Found(PartitionOffsets position, StoredRecords records, var aborted) -> {
                 Errors error = epochError(wish, position);
                 if (error == Errors.NONE) {
                     known = position;
@@ -216,7 +216,7 @@ final class Fetch {
                     fail(data, error);
                 }
             }
-            case OutOfRange(LogPosition position) -> {
+            case OutOfRange(PartitionOffsets position) -> {
                 // A deposed leader must not make a consumer reset an offset that its successor
                 // gave.
                 Errors error = epochError(wish, position);
@@ -229,7 +229,7 @@ final class Fetch {
                                     ? Topics.missing(call.version(), SINCE_IDS)
                                     : Errors.UNKNOWN_TOPIC_OR_PARTITION);
             case NotLeader _ -> fail(data, Errors.NOT_LEADER_OR_FOLLOWER);
-            case Damaged _ -> fail(data, Errors.KAFKA_STORAGE_ERROR);
+            case Corrupt _ -> fail(data, Errors.KAFKA_STORAGE_ERROR);
         }
         Seen now = new Seen(data, known);
         seen.put(part, now);
@@ -239,11 +239,11 @@ final class Fetch {
     }
 
     /// In a fetch every negative epoch means that the client knows none.
-    private static Errors epochError(FetchPartition wish, LogPosition position) {
+    private static Errors epochError(FetchPartition wish, PartitionOffsets position) {
         return Topics.epochError(Math.max(-1, wish.currentLeaderEpoch()), position.leaderEpoch());
     }
 
-    private static void describe(PartitionData data, LogPosition position) {
+    private static void describe(PartitionData data, PartitionOffsets position) {
         data.setHighWatermark(position.end())
                 .setLastStableOffset(position.stableEnd())
                 .setLogStartOffset(position.start());
@@ -297,7 +297,7 @@ final class Fetch {
         Map<TopicName, FetchableTopicResponse> topics = new HashMap<>();
         seen.forEach(
                 (part, found) -> {
-                    LogPosition position = found.position;
+                    PartitionOffsets position = found.position;
                     boolean again = position == null || found.hasRecords();
                     boolean isNew = position == null || part.isNew(position);
                     if (tellsAll || again || isNew) {

@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.log.api.AclStore;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.platform.Clock;
 
 import org.apache.kafka.common.message.FetchRequestData;
@@ -9,14 +9,14 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Records go out, to clients that name all their partitions each time and to those that name [what changes][FetchSession].
-record FetchCall(Logs logs, Topics topics, AnswersUnderWay answers, AclStore acls, Clock clock) {
+record FetchCall(TopicStore logs, Topics topics, AnswersUnderWay answers, AclStore acls, Clock clock) {
 
     void fetch(Call call) {
         FetchRequestData asked = call.data(FetchRequestData.class);
         Caller caller = call.caller();
         FetchSession session = caller.fetchSession();
         // What a client may read is asked of the partitions that its request names.
-        boolean mayLast = acls.present().isEmpty();
+        boolean mayLast = acls.current().isEmpty();
         if (asked.sessionEpoch() <= FetchSession.OPENS) {
             boolean opens = asked.sessionEpoch() == FetchSession.OPENS && mayLast;
             session = new FetchSession(opens ? caller.nextFetchSession() : 0, clock.nanoTime());

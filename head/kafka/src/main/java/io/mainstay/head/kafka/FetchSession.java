@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.LogPosition;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.TopicView;
 
 import org.apache.kafka.common.Uuid;
@@ -58,7 +58,7 @@ final class FetchSession implements AutoCloseable {
         private FetchPartition wish;
 
         /// What its client was told last, `null`: nothing.
-        private @Nullable LogPosition told;
+        private @Nullable PartitionOffsets told;
 
         private final AtomicBoolean noted = new AtomicBoolean();
         private long watched;
@@ -81,8 +81,8 @@ final class FetchSession implements AutoCloseable {
             return wish;
         }
 
-        boolean isNew(LogPosition position) {
-            LogPosition last = told;
+        boolean isNew(PartitionOffsets position) {
+            PartitionOffsets last = told;
             return last == null
                     || last.end() != position.end()
                     || last.stableEnd() != position.stableEnd()
@@ -164,7 +164,7 @@ final class FetchSession implements AutoCloseable {
     ///
     /// @param version of the request
     /// @param nowNanos monotonic
-    List<Part> due(Logs logs, Topics topics, short version, long nowNanos) {
+    List<Part> due(TopicStore logs, Topics topics, short version, long nowNanos) {
         if (nowNanos - lookedAt >= LOOK_NANOS) {
             lookedAt = nowNanos;
             due.addAll(parts.values());
@@ -182,9 +182,9 @@ final class FetchSession implements AutoCloseable {
         return List.copyOf(due);
     }
 
-    private void watch(Part part, Logs logs, Topics topics, short version) {
+    private void watch(Part part, TopicStore logs, Topics topics, short version) {
         TopicView topic = topics.find(version, Fetch.SINCE_IDS, part.topic(), part.topicId());
-        long partition = topic == null ? -1 : topic.partition(part.wish.partition());
+        long partition = topic == null ? -1 : topic.partitionId(part.wish.partition());
         if (part.watch == null || part.watched != partition) {
             part.unwatch();
             part.watched = partition;
@@ -201,7 +201,7 @@ final class FetchSession implements AutoCloseable {
     ///
     /// @param position `null`: of an error
     /// @param again whether there may be more than it hears of
-    void told(Part part, @Nullable LogPosition position, boolean again) {
+    void told(Part part, @Nullable PartitionOffsets position, boolean again) {
         part.told = position;
         if (again) {
             // Others have their turn.

@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.log.api.ProducerTransactions;
-import io.mainstay.log.coordinator.ConsumerGroups;
+import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
 
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /// Who coordinates consumer groups and transactions, and everything that members of groups and tools ask.
-record GroupCalls(ConsumerGroups groups, ProducerTransactions transactions, Brokers brokers) {
+record GroupCalls(ConsumerGroupCoordinator groups, ProducerTransactions transactions, Brokers brokers) {
 
     private static final int SINCE_SEVERAL = 4;
 
@@ -25,7 +25,7 @@ record GroupCalls(ConsumerGroups groups, ProducerTransactions transactions, Brok
             call.refuse(Errors.INVALID_REQUEST.exception());
             return;
         }
-        (ofGroup ? groups.ready() : transactions.ready())
+        (ofGroup ? groups.ensureTopic() : transactions.ensureTopic())
                 .thenAccept(
                         ready -> {
                             if (call.version() < SINCE_SEVERAL) {
@@ -68,7 +68,7 @@ record GroupCalls(ConsumerGroups groups, ProducerTransactions transactions, Brok
 
     /// Everything else.
     void ask(Call call) {
-        groups.answer(call.context(), call.request(), call.version())
+        groups.handle(call.context(), call.request(), call.version())
                 .whenComplete(
                         (answer, failed) -> {
                             if (failed == null) {

@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.log.api.GroupSetting;
-import io.mainstay.log.api.GroupSettings;
+import io.mainstay.log.api.GroupSettingStore;
 
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// Settings of single consumer groups and share groups.
-record GroupConfigs(GroupSettings settings) {
+record GroupConfigs(GroupSettingStore settings) {
 
     static boolean isGroup(byte type) {
         return type == ConfigResource.Type.GROUP.id();
@@ -25,7 +25,7 @@ record GroupConfigs(GroupSettings settings) {
 
     List<DescribeConfigsResourceResult> described(
             DescribeConfigsResource resource, DescribeConfigsRequestData asked) {
-        Map<String, String> given = settings.of(resource.resourceName());
+        Map<String, String> given = settings.overrides(resource.resourceName());
         List<String> keys = resource.configurationKeys();
         List<DescribeConfigsResourceResult> all = new ArrayList<>();
         for (GroupSetting setting : GroupSetting.values()) {
@@ -39,17 +39,17 @@ record GroupConfigs(GroupSettings settings) {
             all.add(
                     new DescribeConfigsResourceResult()
                             .setName(setting.key())
-                            .setValue(given.getOrDefault(setting.key(), setting.usual()))
+                            .setValue(given.getOrDefault(setting.key(), setting.defaultValue()))
                             .setConfigSource(source.id())
                             .setConfigType(typeOf(setting).id())
                             .setDocumentation(
-                                    asked.includeDocumentation() ? setting.meaning() : null));
+                                    asked.includeDocumentation() ? setting.description() : null));
         }
         return all;
     }
 
     private static ConfigType typeOf(GroupSetting setting) {
-        if (setting == GroupSetting.DEAD_LETTER_COPIES) {
+        if (setting == GroupSetting.DEAD_LETTER_COPY_RECORD) {
             return ConfigType.BOOLEAN;
         }
         return setting.isNumber() ? ConfigType.INT : ConfigType.STRING;
@@ -58,7 +58,7 @@ record GroupConfigs(GroupSettings settings) {
     /// @return empty, or why nothing was changed
     CompletableFuture<String> change(
             String group, Map<String, @Nullable String> changes, boolean checkOnly) {
-        String wrong = group.isEmpty() ? "a group has a name" : GroupSetting.wrong(changes);
+        String wrong = group.isEmpty() ? "a group has a name" : GroupSetting.validate(changes);
         return wrong != null || checkOnly
                 ? CompletableFuture.completedFuture(wrong == null ? "" : wrong)
                 : settings.change(group, changes);

@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.Acl;
+import io.mainstay.log.api.KafkaAcl;
 
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
@@ -34,7 +34,7 @@ record HiddenTopics(Call call, Permissions permissions) {
     }
 
     private boolean isHidden(String topic) {
-        return !permissions.allows(Acl.DESCRIBE, Acl.TOPIC, topic);
+        return !permissions.allows(KafkaAcl.DESCRIBE, KafkaAcl.TOPIC, topic);
     }
 
     private @Nullable ApiMessage filter(@Nullable ApiMessage response) {

@@ -12,13 +12,13 @@ import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.log.api.AclStore;
-import io.mainstay.log.api.GroupSettings;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.GroupSettingStore;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.PartitionProducers;
 import io.mainstay.log.api.ProducerTransactions;
 import io.mainstay.log.api.QuotaStore;
-import io.mainstay.log.api.ShareGroups;
-import io.mainstay.log.coordinator.ConsumerGroups;
+import io.mainstay.log.api.ShareGroupDelivery;
+import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,15 +56,15 @@ final class KafkaHead implements Head {
         Calls calls =
                 new Calls(
                         config,
-                        context.services().get(Logs.class),
-                        context.services().get(ConsumerGroups.class),
+                        context.services().get(TopicStore.class),
+                        context.services().get(ConsumerGroupCoordinator.class),
                         context.services().get(ProducerTransactions.class),
                         context.services().get(PartitionProducers.class),
                         access,
                         context.services().get(AclStore.class),
                         context.services().get(QuotaStore.class),
-                        context.services().get(ShareGroups.class),
-                        context.services().get(GroupSettings.class),
+                        context.services().get(ShareGroupDelivery.class),
+                        context.services().get(GroupSettingStore.class),
                         context.platform());
         boolean started = false;
         try {

@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.LogPosition;
-import io.mainstay.log.api.Logs;
-import io.mainstay.log.api.Logs.TimedOffset;
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.api.TopicStore.TimedOffset;
 import io.mainstay.log.api.TopicView;
 
 import org.apache.kafka.common.IsolationLevel;
@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
 /// Handles ListOffsets: the first and the next offset of a partition, and offsets by timestamp.
-record ListOffsetsCall(Logs logs) {
+record ListOffsetsCall(TopicStore logs) {
 
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
@@ -66,7 +66,7 @@ record ListOffsetsCall(Logs logs) {
                     result.setErrorCode(Errors.INVALID_REQUEST.code());
                 } else if (!isSupported(partition.timestamp(), call.version())) {
                     result.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
-                } else if (known == null || !known.has(index)) {
+                } else if (known == null || !known.hasPartition(index)) {
                     result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
                 } else {
                     lookups.add(lookUp(call, known, partition, result));
@@ -88,7 +88,7 @@ record ListOffsetsCall(Logs logs) {
             ListOffsetsPartition partition,
             ListOffsetsPartitionResponse result) {
         int index = partition.partitionIndex();
-        LogPosition position = logs.position(topic, index);
+        PartitionOffsets position = logs.leaderOffsets(topic, index);
         if (position == null) {
             result.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
             return DONE;

@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.Acl;
-import io.mainstay.log.api.Logs;
-import io.mainstay.log.api.Replication;
+import io.mainstay.log.api.KafkaAcl;
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.api.ReplicationStatus;
 import io.mainstay.log.api.TopicChange;
 import io.mainstay.log.api.TopicView;
 
@@ -40,7 +40,7 @@ import java.util.function.Supplier;
 /// @param internalTopics creates the topic of a coordinator, by the topic's name
 record MetadataCalls(
         KafkaConfig config,
-        Logs logs,
+        TopicStore logs,
         Brokers brokers,
         Map<String, Supplier<CompletableFuture<Boolean>>> internalTopics) {
 
@@ -97,7 +97,7 @@ record MetadataCalls(
     }
 
     private static boolean isVisible(String topic, Permissions permissions) {
-        return permissions.allows(Acl.DESCRIBE, Acl.TOPIC, topic);
+        return permissions.allows(KafkaAcl.DESCRIBE, KafkaAcl.TOPIC, topic);
     }
 
     private MetadataResponseTopic byId(Uuid id, Permissions permissions) {
@@ -117,7 +117,7 @@ record MetadataCalls(
         if (!create || found.errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
             return CompletableFuture.completedFuture(found);
         }
-        if (!permissions.allows(Acl.CREATE, Acl.TOPIC, name)) {
+        if (!permissions.allows(KafkaAcl.CREATE, KafkaAcl.TOPIC, name)) {
             return CompletableFuture.completedFuture(
                     failed(name, Errors.TOPIC_AUTHORIZATION_FAILED));
         }
@@ -170,7 +170,7 @@ record MetadataCalls(
     }
 
     private MetadataResponsePartition describe(TopicView topic, int index) {
-        Replication replication = logs.replication();
+        ReplicationStatus replication = logs.replication();
         List<Integer> replicas = replication.replicas(topic, index);
         MetadataResponsePartition partition =
                 new MetadataResponsePartition()
@@ -181,12 +181,12 @@ record MetadataCalls(
                                 replicas.stream()
                                         .filter(n -> !replication.isReachable(n))
                                         .toList());
-        Logs.Leadership leader = logs.leadership(topic, index);
+        TopicStore.Leadership leader = logs.leadership(topic, index);
         // A new partition may not be open on its leader yet.
         boolean served =
                 leader != null
-                        && (leader.node() == logs.node()
-                                ? logs.position(topic, index) != null
+                        && (leader.node() == logs.nodeId()
+                                ? logs.leaderOffsets(topic, index) != null
                                 : replication.isReachable(leader.node()));
         return leader != null && served
                 ? partition.setLeaderId(leader.node()).setLeaderEpoch(leader.epoch())

@@ -1,9 +1,9 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.log.api.AppendOutcome;
-import io.mainstay.log.api.LogPosition;
-import io.mainstay.log.api.Logs;
-import io.mainstay.log.api.Logs.EpochEnd;
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.api.TopicStore.EpochEnd;
 import io.mainstay.log.api.TopicSetting;
 import io.mainstay.log.api.TopicView;
 
@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Handles OffsetForLeaderEpoch and DeleteRecords.
-record OffsetCalls(Logs logs, Topics topics) {
+record OffsetCalls(TopicStore logs, Topics topics) {
 
     void epochEnds(Call call) {
         OffsetForLeaderEpochRequestData asked = call.data(OffsetForLeaderEpochRequestData.class);
@@ -36,8 +36,8 @@ record OffsetCalls(Logs logs, Topics topics) {
             for (var partition : topic.partitions()) {
                 EpochEndOffset end = new EpochEndOffset().setPartition(partition.partition());
                 its.partitions().add(end);
-                LogPosition position =
-                        known == null ? null : logs.position(known, partition.partition());
+                PartitionOffsets position =
+                        known == null ? null : logs.leaderOffsets(known, partition.partition());
                 EpochEnd found =
                         known == null
                                 ? null
@@ -45,7 +45,7 @@ record OffsetCalls(Logs logs, Topics topics) {
                                         known, partition.partition(), partition.leaderEpoch());
                 if (position == null || found == null) {
                     end.setErrorCode(
-                            (known == null || !known.has(partition.partition())
+                            (known == null || !known.hasPartition(partition.partition())
                                             ? Errors.UNKNOWN_TOPIC_OR_PARTITION
                                             : Errors.NOT_LEADER_OR_FOLLOWER)
                                     .code());
@@ -98,10 +98,10 @@ record OffsetCalls(Logs logs, Topics topics) {
         if (Topics.isInternal(name)) {
             return Errors.INVALID_TOPIC_EXCEPTION;
         }
-        if (topic == null || !topic.has(partition)) {
+        if (topic == null || !topic.hasPartition(partition)) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
         }
-        LogPosition position = logs.position(topic, partition);
+        PartitionOffsets position = logs.leaderOffsets(topic, partition);
         if (position == null) {
             return Errors.NOT_LEADER_OR_FOLLOWER;
         }
@@ -119,7 +119,7 @@ record OffsetCalls(Logs logs, Topics topics) {
                 outcome -> {
                     if (outcome instanceof AppendOutcome.Stored(long _, long start)) {
                         result.setLowWatermark(start);
-                    } else if (outcome instanceof AppendOutcome.Refused refused
+                    } else if (outcome instanceof AppendOutcome.Rejected refused
                             && refused.reason() == AppendOutcome.Reason.NOT_LEADER) {
                         result.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
                     } else {

@@ -2,8 +2,8 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.Principal;
-import io.mainstay.log.api.Acl;
-import io.mainstay.log.api.Acls;
+import io.mainstay.log.api.KafkaAcl;
+import io.mainstay.log.api.AclSet;
 
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /// Decides what the sender of a request may do, by role and by ACLs.
 ///
 /// @param host the client's address
-record Permissions(Principal user, Acls acls, String host) {
+record Permissions(Principal user, AclSet acls, String host) {
 
     /// Each operation on a kind of resource, with a request that the role must allow for it.
     private static final Map<AclOperation, ApiKeys> ON_TOPICS =
@@ -49,7 +49,7 @@ record Permissions(Principal user, Acls acls, String host) {
     /// Whether ACLs allow an operation. They do not apply to an admin.
     boolean allows(byte operation, byte resource, String name) {
         return user.role() == Role.ADMIN
-                || acls.allow("User:" + user.name(), host, operation, resource, name);
+                || acls.isAllowed("User:" + user.name(), host, operation, resource, name);
     }
 
     /// Whether the user's role allows a request.
@@ -59,12 +59,12 @@ record Permissions(Principal user, Acls acls, String host) {
 
     /// The authorized operations on a topic, as the protocol's bit field.
     int topicOperations(String topic) {
-        return bits(ON_TOPICS, operation -> allows(operation.code(), Acl.TOPIC, topic));
+        return bits(ON_TOPICS, operation -> allows(operation.code(), KafkaAcl.TOPIC, topic));
     }
 
     /// The authorized operations on a consumer group or share group.
     int groupOperations(String group) {
-        return bits(ON_GROUPS, operation -> allows(operation.code(), Acl.GROUP, group));
+        return bits(ON_GROUPS, operation -> allows(operation.code(), KafkaAcl.GROUP, group));
     }
 
     /// The authorized operations on the cluster, which has no ACLs.

@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.LogPosition;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.TopicView;
 import io.mainstay.platform.Disk;
 
@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /// Where partitions lie and who leads them, as Kafka's tools ask for it. The cluster decides both by itself, so what they want changed is refused with a sentence.
-record PlaceCalls(Logs logs, Disk disk) {
+record PlaceCalls(TopicStore logs, Disk disk) {
 
     private static final long UNKNOWN = -1;
 
@@ -54,7 +54,7 @@ record PlaceCalls(Logs logs, Disk disk) {
             }
             DescribeLogDirsTopic its = new DescribeLogDirsTopic().setName(topic.name());
             for (int i = 0; i < topic.partitions(); i++) {
-                LogPosition here = logs.latest(topic, i);
+                PartitionOffsets here = logs.localOffsets(topic, i);
                 if (here != null && (wanted == null || wanted.partitions().contains(i))) {
                     its.partitions()
                             .add(
@@ -91,7 +91,7 @@ record PlaceCalls(Logs logs, Disk disk) {
 
     private PartitionResult elected(@Nullable TopicView topic, int partition) {
         PartitionResult result = new PartitionResult().setPartitionId(partition);
-        if (topic == null || !topic.has(partition)) {
+        if (topic == null || !topic.hasPartition(partition)) {
             return result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
                     .setErrorMessage("there is no such partition");
         }
@@ -126,7 +126,7 @@ record PlaceCalls(Logs logs, Disk disk) {
             @Nullable TopicView topic, ReassignablePartition wanted) {
         ReassignablePartitionResponse result =
                 new ReassignablePartitionResponse().setPartitionIndex(wanted.partitionIndex());
-        if (topic == null || !topic.has(wanted.partitionIndex())) {
+        if (topic == null || !topic.hasPartition(wanted.partitionIndex())) {
             return result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
                     .setErrorMessage("there is no such partition");
         }
@@ -134,8 +134,8 @@ record PlaceCalls(Logs logs, Disk disk) {
             return result.setErrorCode(Errors.NO_REASSIGNMENT_IN_PROGRESS.code())
                     .setErrorMessage("no partition is being moved");
         }
-        Logs.Leadership now = logs.leadership(topic, wanted.partitionIndex());
-        List<Integer> copies = now == null ? List.of(logs.node()) : now.copies();
+        TopicStore.Leadership now = logs.leadership(topic, wanted.partitionIndex());
+        List<Integer> copies = now == null ? List.of(logs.nodeId()) : now.replicas();
         return copies.size() == wanted.replicas().size()
                         && new HashSet<>(copies).equals(new HashSet<>(wanted.replicas()))
                 ? result

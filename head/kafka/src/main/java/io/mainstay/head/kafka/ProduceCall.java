@@ -2,11 +2,11 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.log.api.AppendOutcome;
 import io.mainstay.log.api.AppendOutcome.Duplicate;
-import io.mainstay.log.api.AppendOutcome.Refused;
+import io.mainstay.log.api.AppendOutcome.Rejected;
 import io.mainstay.log.api.AppendOutcome.Stored;
 import io.mainstay.log.api.AppendOutcome.Unknown;
-import io.mainstay.log.api.LogPosition;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.TopicSetting;
 import io.mainstay.log.api.TopicView;
 import io.mainstay.log.api.TransactionalWrite;
@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Records come in. Whatever a producer asks for, it is answered when they are on the disk of a majority; with `acks=0` the connection sends no response, and closes if there is an error.
-record ProduceCall(Logs logs, Topics topics) {
+record ProduceCall(TopicStore logs, Topics topics) {
 
     private static final int SINCE_IDS = 13;
     private static final int SINCE_ABORTABLE = 11;
@@ -44,7 +44,7 @@ record ProduceCall(Logs logs, Topics topics) {
             Set.of(
                     AppendOutcome.Reason.NO_PARTITION,
                     AppendOutcome.Reason.NOT_LEADER,
-                    AppendOutcome.Reason.BROKEN,
+                    AppendOutcome.Reason.CORRUPT,
                     AppendOutcome.Reason.TOO_LARGE,
                     AppendOutcome.Reason.NO_TRANSACTION,
                     AppendOutcome.Reason.UNKNOWN_PRODUCER,
@@ -121,13 +121,13 @@ record ProduceCall(Logs logs, Topics topics) {
     /// The checks that Kafka makes before it looks for the partition's leader.
     private static Errors requestError(
             TopicView topic, PartitionProduceData partition, short version) {
-        if (!topic.has(partition.index())) {
+        if (!topic.hasPartition(partition.index())) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
         }
         BatchEnvelope batch = BatchEnvelope.of(batch(partition));
-        Refused framing = batch.malformed();
+        Rejected framing = batch.malformed();
         if (framing != null) {
-            return framing.reason() == AppendOutcome.Reason.BROKEN
+            return framing.reason() == AppendOutcome.Reason.CORRUPT
                     ? Errors.CORRUPT_MESSAGE
                     : Errors.INVALID_RECORD;
         }
@@ -150,9 +150,9 @@ record ProduceCall(Logs logs, Topics topics) {
                 response.setLogAppendTimeMs(
                         logs.batchTimestamp(topic, response.index(), response.baseOffset()));
             }
-        } else if (outcome instanceof Refused refused
+        } else if (outcome instanceof Rejected refused
                 && !WITHOUT_START_OFFSET.contains(refused.reason())) {
-            LogPosition position = logs.position(topic, response.index());
+            PartitionOffsets position = logs.leaderOffsets(topic, response.index());
             response.setLogStartOffset(position == null ? -1 : position.start());
             if (listedErrors.getAndAdd(refused.records().size()) < MAX_RECORD_ERRORS) {
                 for (AppendOutcome.RecordError error : refused.records()) {
@@ -202,7 +202,7 @@ record ProduceCall(Logs logs, Topics topics) {
                     response.setBaseOffset(base).setLogStartOffset(start);
             case Duplicate(long base, long start) ->
                     response.setBaseOffset(base).setLogStartOffset(start);
-            case Refused(AppendOutcome.Reason reason, String message, var _) ->
+            case Rejected(AppendOutcome.Reason reason, String message, var _) ->
                     refused(error(reason, version), message, response);
             case Unknown(String message) ->
                     // The producer sends it again; if it numbers its records, they stay unique.
@@ -219,12 +219,12 @@ record ProduceCall(Logs logs, Topics topics) {
         return switch (reason) {
             case NO_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
             case NOT_LEADER -> Errors.NOT_LEADER_OR_FOLLOWER;
-            case BROKEN -> Errors.CORRUPT_MESSAGE;
+            case CORRUPT -> Errors.CORRUPT_MESSAGE;
             case INVALID -> Errors.INVALID_RECORD;
             case INVALID_TIMESTAMP -> Errors.INVALID_TIMESTAMP;
             case TOO_LARGE -> Errors.MESSAGE_TOO_LARGE;
             case SEQUENCE_GAP -> Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
-            case OLD_PRODUCER -> Errors.INVALID_PRODUCER_EPOCH;
+            case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
             case NO_TRANSACTION ->
                     version >= SINCE_ABORTABLE
                             ? Errors.TRANSACTION_ABORTABLE
@@ -235,7 +235,7 @@ record ProduceCall(Logs logs, Topics topics) {
                     version >= SINCE_IMPLICIT_ADD
                             ? Errors.CONCURRENT_TRANSACTIONS
                             : Errors.NOT_ENOUGH_REPLICAS;
-            case BUSY, NOT_FIRST -> Errors.NOT_ENOUGH_REPLICAS;
+            case BUSY, NOT_FIRST_BATCH -> Errors.NOT_ENOUGH_REPLICAS;
         };
     }
 }

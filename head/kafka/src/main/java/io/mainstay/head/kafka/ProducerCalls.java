@@ -1,9 +1,9 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.PartitionProducers;
-import io.mainstay.log.api.PartitionProducers.GivenUp;
-import io.mainstay.log.api.PartitionProducers.Known;
+import io.mainstay.log.api.PartitionProducers.AbortResult;
+import io.mainstay.log.api.PartitionProducers.ActiveProducer;
 import io.mainstay.log.api.ProducerTransactions.Producer;
 import io.mainstay.log.api.TopicView;
 
@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Tells admins who writes to a partition, and ends there what a producer left open.
-record ProducerCalls(Logs logs, PartitionProducers producers) {
+record ProducerCalls(TopicStore logs, PartitionProducers producers) {
 
     /// Kafka's word for a coordinator that has written nothing there.
     private static final int NO_COORDINATOR = -1;
@@ -43,7 +43,7 @@ record ProducerCalls(Logs logs, PartitionProducers producers) {
             for (int partition : topic.partitionIndexes()) {
                 PartitionResponse response = new PartitionResponse().setPartitionIndex(partition);
                 its.partitions().add(response);
-                if (known == null || !known.has(partition)) {
+                if (known == null || !known.hasPartition(partition)) {
                     response.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
                     continue;
                 }
@@ -62,21 +62,21 @@ record ProducerCalls(Logs logs, PartitionProducers producers) {
                 .thenRun(() -> call.answer(answer));
     }
 
-    private static void describe(@Nullable List<Known> all, PartitionResponse response) {
+    private static void describe(@Nullable List<ActiveProducer> all, PartitionResponse response) {
         if (all == null) {
             response.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
             return;
         }
-        for (Known one : all) {
+        for (ActiveProducer one : all) {
             response.activeProducers()
                     .add(
                             new ProducerState()
                                     .setProducerId(one.producer().id())
                                     .setProducerEpoch(one.producer().epoch())
                                     .setLastSequence(one.lastSequence())
-                                    .setLastTimestamp(one.lastMs())
+                                    .setLastTimestamp(one.lastWriteMs())
                                     .setCoordinatorEpoch(NO_COORDINATOR)
-                                    .setCurrentTxnStartOffset(one.openedAt()));
+                                    .setCurrentTxnStartOffset(one.transactionStartOffset()));
         }
     }
 
@@ -111,19 +111,19 @@ record ProducerCalls(Logs logs, PartitionProducers producers) {
         if (marker.transactionResult()) {
             return CompletableFuture.completedFuture(Errors.INVALID_REQUEST);
         }
-        if (known == null || !known.has(partition)) {
+        if (known == null || !known.hasPartition(partition)) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
         return producers
-                .giveUp(known, partition, new Producer(marker.producerId(), marker.producerEpoch()))
+                .abortHanging(known, partition, new Producer(marker.producerId(), marker.producerEpoch()))
                 .thenApply(ProducerCalls::error);
     }
 
-    private static Errors error(GivenUp outcome) {
+    private static Errors error(AbortResult outcome) {
         return switch (outcome) {
             case DONE -> Errors.NONE;
             case STILL_OPEN -> Errors.CONCURRENT_TRANSACTIONS;
-            case NOT_LED -> Errors.NOT_LEADER_OR_FOLLOWER;
+            case NOT_LEADER -> Errors.NOT_LEADER_OR_FOLLOWER;
         };
     }
 }

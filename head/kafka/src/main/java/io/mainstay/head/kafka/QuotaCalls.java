@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.log.api.QuotaKind;
-import io.mainstay.log.api.QuotaOwner;
+import io.mainstay.log.api.QuotaEntity;
 import io.mainstay.log.api.QuotaStore;
 import io.mainstay.log.api.QuotaStore.Change;
 
@@ -92,7 +92,7 @@ record QuotaCalls(QuotaStore quotas) {
             if (name != null && (name.isEmpty() || name.length() > MOST_CHARACTERS)) {
                 throw new InvalidRequestException("a name has 1 to 1024 characters");
             }
-            String known = name == null ? QuotaOwner.OTHERS : name;
+            String known = name == null ? QuotaEntity.DEFAULT : name;
             switch (part.entityType()) {
                 case ClientQuotaEntity.USER -> user = known;
                 case ClientQuotaEntity.CLIENT_ID -> client = known;
@@ -108,7 +108,7 @@ record QuotaCalls(QuotaStore quotas) {
         if (entry.ops().stream().map(OpData::key).distinct().count() < entry.ops().size()) {
             throw new InvalidRequestException("A quota key appears twice");
         }
-        QuotaOwner owner = new QuotaOwner(user, client);
+        QuotaEntity owner = new QuotaEntity(user, client);
         // Removing a quota that cannot exist changes nothing.
         return entry.ops().stream()
                 .filter(wish -> !wish.remove() || QuotaKind.of(wish.key()) != null)
@@ -116,7 +116,7 @@ record QuotaCalls(QuotaStore quotas) {
                 .toList();
     }
 
-    private static Change change(QuotaOwner owner, OpData wish) {
+    private static Change change(QuotaEntity owner, OpData wish) {
         QuotaKind kind = QuotaKind.of(wish.key());
         if (kind == null) {
             throw new InvalidRequestException(
@@ -137,7 +137,7 @@ record QuotaCalls(QuotaStore quotas) {
         DescribeClientQuotasRequestData asked = call.data(DescribeClientQuotasRequestData.class);
         validate(asked.components());
         List<DescribeClientQuotasResponseData.EntryData> found = new ArrayList<>();
-        quotas.present()
+        quotas.current()
                 .all()
                 .forEach(
                         (owner, its) -> {
@@ -191,7 +191,7 @@ record QuotaCalls(QuotaStore quotas) {
         return new DescribeClientQuotasResponseData.ValueData().setKey(kind.key()).setValue(value);
     }
 
-    private static List<DescribeClientQuotasResponseData.EntityData> parts(QuotaOwner owner) {
+    private static List<DescribeClientQuotasResponseData.EntityData> parts(QuotaEntity owner) {
         List<DescribeClientQuotasResponseData.EntityData> parts = new ArrayList<>();
         add(parts, ClientQuotaEntity.USER, owner.user());
         add(parts, ClientQuotaEntity.CLIENT_ID, owner.client());
@@ -206,17 +206,17 @@ record QuotaCalls(QuotaStore quotas) {
             parts.add(
                     new DescribeClientQuotasResponseData.EntityData()
                             .setEntityType(type)
-                            .setEntityName(name.equals(QuotaOwner.OTHERS) ? null : name));
+                            .setEntityName(name.equals(QuotaEntity.DEFAULT) ? null : name));
         }
     }
 
-    private static boolean fits(QuotaOwner owner, DescribeClientQuotasRequestData asked) {
+    private static boolean fits(QuotaEntity owner, DescribeClientQuotasRequestData asked) {
         int parts = (owner.user() == null ? 0 : 1) + (owner.client() == null ? 0 : 1);
         return asked.components().stream().allMatch(each -> fits(owner, each))
                 && (!asked.strict() || parts == asked.components().size());
     }
 
-    private static boolean fits(QuotaOwner owner, ComponentData wanted) {
+    private static boolean fits(QuotaEntity owner, ComponentData wanted) {
         String name =
                 switch (wanted.entityType()) {
                     case ClientQuotaEntity.USER -> owner.user();
@@ -228,8 +228,8 @@ record QuotaCalls(QuotaStore quotas) {
         }
         return switch (wanted.matchType()) {
             case DescribeClientQuotasRequest.MATCH_TYPE_EXACT ->
-                    !name.equals(QuotaOwner.OTHERS) && name.equals(wanted.match());
-            case DescribeClientQuotasRequest.MATCH_TYPE_DEFAULT -> name.equals(QuotaOwner.OTHERS);
+                    !name.equals(QuotaEntity.DEFAULT) && name.equals(wanted.match());
+            case DescribeClientQuotasRequest.MATCH_TYPE_DEFAULT -> name.equals(QuotaEntity.DEFAULT);
             default -> true;
         };
     }

@@ -1,10 +1,10 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.log.api.QuotaKind;
-import io.mainstay.log.api.QuotaOwner;
+import io.mainstay.log.api.QuotaEntity;
 import io.mainstay.log.api.QuotaStore;
-import io.mainstay.log.api.Quotas;
-import io.mainstay.log.api.Quotas.Share;
+import io.mainstay.log.api.QuotaSet;
+import io.mainstay.log.api.QuotaSet.EffectiveQuota;
 import io.mainstay.platform.Clock;
 
 import java.util.Map;
@@ -26,7 +26,7 @@ final class QuotaMeter {
     private final Map<Counted, Counter> counters = new ConcurrentHashMap<>();
     private final AtomicLong swept;
 
-    private record Counted(QuotaKind kind, QuotaOwner who) {}
+    private record Counted(QuotaKind kind, QuotaEntity who) {}
 
     /// What is left of a quota. It fills by its rate up to the burst; below 0 clients have to wait.
     private static final class Counter {
@@ -62,8 +62,8 @@ final class QuotaMeter {
         this.swept = new AtomicLong(clock.nanoTime());
     }
 
-    Quotas quotas() {
-        return store.present();
+    QuotaSet quotas() {
+        return store.current();
     }
 
     long nanoTime() {
@@ -74,7 +74,7 @@ final class QuotaMeter {
     ///
     /// @param amount bytes, or percent of an event loop for a second
     /// @return milliseconds that its owner has to wait until there is something left again; 0: there is
-    int take(QuotaKind kind, Share share, double amount) {
+    int take(QuotaKind kind, EffectiveQuota share, double amount) {
         long now = clock.nanoTime();
         // Kafka has nobody wait longer than a second for time.
         double mostDebt = kind == QuotaKind.TIME ? share.rate() : Double.MAX_VALUE;
@@ -84,8 +84,8 @@ final class QuotaMeter {
                 : (int) Math.min(Integer.MAX_VALUE, Math.ceil(-left * 1_000 / share.rate()));
     }
 
-    private Counter counter(QuotaKind kind, Share share, long now) {
-        Counted counted = new Counted(kind, share.together());
+    private Counter counter(QuotaKind kind, EffectiveQuota share, long now) {
+        Counted counted = new Counted(kind, share.sharedBy());
         Counter known = counters.get(counted);
         if (known != null) {
             return known;
@@ -93,7 +93,7 @@ final class QuotaMeter {
         if (counters.size() >= MOST_COUNTERS) {
             sweep(now);
             if (counters.size() >= MOST_COUNTERS) {
-                counted = new Counted(kind, new QuotaOwner(null, null));
+                counted = new Counted(kind, new QuotaEntity(null, null));
             }
         }
         return counters.computeIfAbsent(counted, key -> new Counter(share.rate(), now));

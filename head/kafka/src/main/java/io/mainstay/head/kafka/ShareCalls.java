@@ -1,10 +1,10 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.Logs;
-import io.mainstay.log.api.ShareGroups;
-import io.mainstay.log.api.ShareGroups.Settled;
-import io.mainstay.log.api.ShareGroups.Verdict;
-import io.mainstay.log.api.ShareGroups.Verdicts;
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.api.ShareGroupDelivery;
+import io.mainstay.log.api.ShareGroupDelivery.AckResult;
+import io.mainstay.log.api.ShareGroupDelivery.AckType;
+import io.mainstay.log.api.ShareGroupDelivery.AckBatch;
 import io.mainstay.log.api.TopicView;
 
 import org.apache.kafka.common.Uuid;
@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Members of share groups take records and settle them.
-record ShareCalls(Logs logs, Topics topics, ShareGroups shares, AnswersUnderWay underWay) {
+record ShareCalls(TopicStore logs, Topics topics, ShareGroupDelivery shares, AnswersUnderWay underWay) {
 
     /// Topics have ids in all versions.
     private static final int SINCE_IDS = 0;
@@ -109,7 +109,7 @@ record ShareCalls(Logs logs, Topics topics, ShareGroups shares, AnswersUnderWay 
                                 .setPartitionIndex(partition.partitionIndex());
                 data.currentLeader().setLeaderId(-1).setLeaderEpoch(-1);
                 its.partitions().add(data);
-                List<Verdicts> verdicts = new ArrayList<>();
+                List<AckBatch> verdicts = new ArrayList<>();
                 partition
                         .acknowledgementBatches()
                         .forEach(
@@ -135,19 +135,19 @@ record ShareCalls(Logs logs, Topics topics, ShareGroups shares, AnswersUnderWay 
     }
 
     /// With no verdict for a type that does not exist, which is refused later as too few.
-    static Verdicts verdicts(long first, long last, List<Byte> types) {
-        List<Verdict> each = new ArrayList<>();
+    static AckBatch verdicts(long first, long last, List<Byte> types) {
+        List<AckType> each = new ArrayList<>();
         for (byte type : types) {
-            Verdict verdict = Verdict.of(type);
+            AckType verdict = AckType.of(type);
             if (verdict != null) {
                 each.add(verdict);
             }
         }
-        return new Verdicts(first, last, each.size() == types.size() ? each : List.of());
+        return new AckBatch(first, last, each.size() == types.size() ? each : List.of());
     }
 
     CompletableFuture<Errors> settle(
-            ShareSession.Key key, Uuid topic, int partition, List<Verdicts> verdicts) {
+            ShareSession.Key key, Uuid topic, int partition, List<AckBatch> verdicts) {
         TopicView known = topic(topic);
         if (known == null) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_ID);
@@ -155,18 +155,18 @@ record ShareCalls(Logs logs, Topics topics, ShareGroups shares, AnswersUnderWay 
         if (!isWellFormed(verdicts)) {
             return CompletableFuture.completedFuture(Errors.INVALID_REQUEST);
         }
-        if (!known.has(partition)) {
+        if (!known.hasPartition(partition)) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
-        return shares.settle(key.group(), known, partition, key.member(), verdicts)
+        return shares.acknowledge(key.group(), known, partition, key.member(), verdicts)
                 .thenApply(ShareCalls::error);
     }
 
     /// Whether the ranges ascend, and each has one acknowledgement type or one for each offset.
-    private static boolean isWellFormed(List<Verdicts> verdicts) {
+    private static boolean isWellFormed(List<AckBatch> verdicts) {
         long previous = -1;
-        for (Verdicts range : verdicts) {
-            int types = range.each().size();
+        for (AckBatch range : verdicts) {
+            int types = range.types().size();
             if (range.first() > range.last()
                     || range.first() < previous
                     || (types != 1 && types != range.last() - range.first() + 1)) {
@@ -177,11 +177,11 @@ record ShareCalls(Logs logs, Topics topics, ShareGroups shares, AnswersUnderWay 
         return true;
     }
 
-    private static Errors error(Settled settled) {
+    private static Errors error(AckResult settled) {
         return switch (settled) {
             case DONE -> Errors.NONE;
-            case NOT_TAKEN -> Errors.INVALID_RECORD_STATE;
-            case MOVED -> Errors.NOT_LEADER_OR_FOLLOWER;
+            case NOT_ACQUIRED -> Errors.INVALID_RECORD_STATE;
+            case LEADER_CHANGED -> Errors.NOT_LEADER_OR_FOLLOWER;
         };
     }
 

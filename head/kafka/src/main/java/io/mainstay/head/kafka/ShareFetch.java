@@ -1,11 +1,11 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.Acl;
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.KafkaAcl;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.ReadOutcome;
 import io.mainstay.log.api.ReadOutcome.Found;
-import io.mainstay.log.api.ShareGroups.Taken;
-import io.mainstay.log.api.ShareGroups.Verdicts;
+import io.mainstay.log.api.ShareGroupDelivery.AcquiredRange;
+import io.mainstay.log.api.ShareGroupDelivery.AckBatch;
 import io.mainstay.log.api.TopicView;
 
 import org.apache.kafka.common.message.ShareFetchRequestData;
@@ -89,7 +89,7 @@ final class ShareFetch {
     }
 
     private CompletableFuture<Void> settle(FetchTopic topic, FetchPartition partition) {
-        List<Verdicts> verdicts = new ArrayList<>();
+        List<AckBatch> verdicts = new ArrayList<>();
         partition
                 .acknowledgementBatches()
                 .forEach(
@@ -153,7 +153,7 @@ final class ShareFetch {
         while (!ended && at < parts.size() && records < asked.maxRecords() && room() > 0) {
             ShareSession.Part part = parts.get(at++);
             TopicView topic = calls.topic(part.topic());
-            if (topic == null || !topic.has(part.partition())) {
+            if (topic == null || !topic.hasPartition(part.partition())) {
                 fail(
                         part,
                         topic == null
@@ -162,27 +162,27 @@ final class ShareFetch {
                 continue;
             }
             // The session has topics that this request does not name, and ACLs may have changed.
-            if (!permissions.allows(Acl.READ, Acl.TOPIC, topic.name())) {
+            if (!permissions.allows(KafkaAcl.READ, KafkaAcl.TOPIC, topic.name())) {
                 fail(part, Errors.TOPIC_AUTHORIZATION_FAILED);
                 continue;
             }
-            if (calls.logs().position(topic, part.partition()) == null) {
+            if (calls.logs().leaderOffsets(topic, part.partition()) == null) {
                 fail(part, Errors.NOT_LEADER_OR_FOLLOWER);
                 continue;
             }
-            long from = calls.shares().next(who.group(), topic, part.partition());
+            long from = calls.shares().nextFetchOffset(who.group(), topic, part.partition());
             if (from < 0) {
                 continue;
             }
             CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
             calls.logs()
                     .read(
-                            new Logs.Read(
+                            new TopicStore.ReadRequest(
                                     topic,
                                     part.partition(),
                                     from,
                                     room(),
-                                    calls.shares().committedOnly(who.group())),
+                                    calls.shares().isReadCommitted(who.group())),
                             read::complete);
             if (!read.isDone()) {
                 read.thenAccept(
@@ -211,9 +211,9 @@ final class ShareFetch {
             stuck = true;
             return;
         }
-        List<Taken> taken =
+        List<AcquiredRange> taken =
                 calls.shares()
-                        .take(
+                        .acquire(
                                 who.group(),
                                 topic,
                                 part.partition(),
@@ -225,13 +225,13 @@ final class ShareFetch {
             return;
         }
         PartitionData data = answer(part).setRecords(new Responses.Out(found.records()));
-        for (Taken range : taken) {
+        for (AcquiredRange range : taken) {
             data.acquiredRecords()
                     .add(
                             new AcquiredRecords()
                                     .setFirstOffset(range.first())
                                     .setLastOffset(range.last())
-                                    .setDeliveryCount((short) range.deliveries()));
+                                    .setDeliveryCount((short) range.deliveryCount()));
             records += (int) (range.last() - range.first() + 1);
         }
         bytes += found.records().bytes();
@@ -258,14 +258,14 @@ final class ShareFetch {
         List<Long> watched = new ArrayList<>();
         for (ShareSession.Part part : parts) {
             TopicView topic = calls.topic(part.topic());
-            watched.add(topic == null ? -1 : topic.partition(part.partition()));
+            watched.add(topic == null ? -1 : topic.partitionId(part.partition()));
         }
         watches.add(calls.logs().watch(watched, wake));
         watches.add(calls.shares().watch(watched, wake));
         // What came between reading and watching.
         for (ShareSession.Part part : stuck ? List.<ShareSession.Part>of() : parts) {
             TopicView topic = calls.topic(part.topic());
-            if (topic == null || calls.shares().next(who.group(), topic, part.partition()) >= 0) {
+            if (topic == null || calls.shares().nextFetchOffset(who.group(), topic, part.partition()) >= 0) {
                 wake.run();
             }
         }

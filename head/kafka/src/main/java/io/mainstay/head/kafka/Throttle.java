@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.log.api.QuotaKind;
-import io.mainstay.log.api.Quotas;
-import io.mainstay.log.api.Quotas.Share;
+import io.mainstay.log.api.QuotaSet;
+import io.mainstay.log.api.QuotaSet.EffectiveQuota;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.apache.kafka.common.message.FetchRequestData;
@@ -25,11 +25,11 @@ final class Throttle {
     private final QuotaMeter meter;
 
     /// Those that were looked up last, for whom, and what was found.
-    private Quotas quotas = Quotas.NONE;
+    private QuotaSet quotas = QuotaSet.NONE;
 
     private String user = "";
     private String client = "";
-    private final Map<QuotaKind, Share> shares = new EnumMap<>(QuotaKind.class);
+    private final Map<QuotaKind, EffectiveQuota> shares = new EnumMap<>(QuotaKind.class);
 
     /// The request that takes time at the moment.
     private @Nullable RequestContext working;
@@ -42,8 +42,8 @@ final class Throttle {
         this.meter = meter;
     }
 
-    private @Nullable Share share(QuotaKind kind, RequestContext asked) {
-        Quotas now = meter.quotas();
+    private @Nullable EffectiveQuota share(QuotaKind kind, RequestContext asked) {
+        QuotaSet now = meter.quotas();
         String hisName = asked.principal.getName();
         String itsId = asked.clientId() == null ? "" : asked.clientId();
         if (now != quotas || !hisName.equals(user) || !itsId.equals(client)) {
@@ -52,7 +52,7 @@ final class Throttle {
             client = itsId;
             shares.clear();
             for (QuotaKind each : QuotaKind.values()) {
-                Share found = now.of(each, user, client);
+                EffectiveQuota found = now.resolve(each, user, client);
                 if (found != null) {
                     shares.put(each, found);
                 }
@@ -62,7 +62,7 @@ final class Throttle {
     }
 
     private int take(QuotaKind kind, RequestContext asked, double amount) {
-        Share share = share(kind, asked);
+        EffectiveQuota share = share(kind, asked);
         return share == null ? 0 : meter.take(kind, share, amount);
     }
 
@@ -85,7 +85,7 @@ final class Throttle {
 
     /// Lets a fetch bring no more than may come at once: else its client would wait for long.
     void bound(RequestContext asked, FetchRequestData fetch) {
-        Share share = meter.quotas().isEmpty() ? null : share(QuotaKind.FETCHED, asked);
+        EffectiveQuota share = meter.quotas().isEmpty() ? null : share(QuotaKind.FETCHED, asked);
         if (share != null) {
             double most = Math.max(1, share.rate() * QuotaMeter.BURST_SECONDS);
             fetch.setMaxBytes((int) Math.min(fetch.maxBytes(), most));

@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.TopicChange;
-import io.mainstay.log.api.TopicOutcome;
+import io.mainstay.log.api.TopicChangeOutcome;
 import io.mainstay.log.api.TopicSetting;
 import io.mainstay.log.api.TopicView;
 
@@ -51,7 +51,7 @@ import java.util.function.Supplier;
 ///
 /// A replication factor or assignment is checked against all nodes, including those that are down.
 /// It does not place anything: every partition has the replicas of its raft group.
-record TopicCalls(KafkaConfig config, Logs logs, Topics topics) {
+record TopicCalls(KafkaConfig config, TopicStore logs, Topics topics) {
 
     private static final int DELETE_SINCE_IDS = 6;
     private static final int DEFAULT = -1;
@@ -260,13 +260,13 @@ record TopicCalls(KafkaConfig config, Logs logs, Topics topics) {
         return same.getFirst();
     }
 
-    private CompletableFuture<TopicOutcome> apply(TopicChange change, boolean validateOnly) {
-        return validateOnly ? logs.check(change) : logs.change(change);
+    private CompletableFuture<TopicChangeOutcome> apply(TopicChange change, boolean validateOnly) {
+        return validateOnly ? logs.dryRun(change) : logs.change(change);
     }
 
     /// Starts a change, which may throw if it is invalid, and reports its outcome.
     private static CompletableFuture<?> attempt(
-            Supplier<CompletableFuture<TopicOutcome>> change,
+            Supplier<CompletableFuture<TopicChangeOutcome>> change,
             Consumer<TopicView> onDone,
             BiConsumer<Errors, @Nullable String> onError) {
         try {
@@ -278,14 +278,14 @@ record TopicCalls(KafkaConfig config, Logs logs, Topics topics) {
     }
 
     private static void report(
-            TopicOutcome outcome,
+            TopicChangeOutcome outcome,
             Consumer<TopicView> onDone,
             BiConsumer<Errors, @Nullable String> onError) {
         switch (outcome) {
-            case TopicOutcome.Done(TopicView topic) -> onDone.accept(topic);
-            case TopicOutcome.Refused(TopicOutcome.Reason reason, String message) ->
+            case TopicChangeOutcome.Done(TopicView topic) -> onDone.accept(topic);
+            case TopicChangeOutcome.Rejected(TopicChangeOutcome.Reason reason, String message) ->
                     onError.accept(error(reason), message);
-            case TopicOutcome.Unknown(String message) ->
+            case TopicChangeOutcome.Unknown(String message) ->
                     onError.accept(Errors.REQUEST_TIMED_OUT, message);
         }
     }
@@ -294,7 +294,7 @@ record TopicCalls(KafkaConfig config, Logs logs, Topics topics) {
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenRun(then);
     }
 
-    static Errors error(TopicOutcome.Reason reason) {
+    static Errors error(TopicChangeOutcome.Reason reason) {
         return switch (reason) {
             case EXISTS -> Errors.TOPIC_ALREADY_EXISTS;
             case NOT_FOUND -> Errors.UNKNOWN_TOPIC_OR_PARTITION;

@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.TopicView;
-import io.mainstay.log.coordinator.ConsumerGroups;
+import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.log.coordinator.TransactionCoordinator;
 
 import org.apache.kafka.common.Uuid;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.UUID;
 
 /// Topics as requests name them: newer ones by id, older ones by name.
-record Topics(Logs logs) {
+record Topics(TopicStore logs) {
 
     /// @param version of the request
     /// @param sinceIds the first version that has ids
@@ -25,7 +25,7 @@ record Topics(Logs logs) {
 
     /// Whether a topic is the node's own: nobody else writes to it or deletes it.
     static boolean isInternal(String name) {
-        return name.equals(ConsumerGroups.TOPIC) || name.equals(TransactionCoordinator.TOPIC);
+        return name.equals(ConsumerGroupCoordinator.TOPIC) || name.equals(TransactionCoordinator.TOPIC);
     }
 
     /// What is said of a topic that was not found.

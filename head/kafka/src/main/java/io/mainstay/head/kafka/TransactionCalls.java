@@ -1,12 +1,12 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.ProducerTransactions;
 import io.mainstay.log.api.ProducerTransactions.Done;
 import io.mainstay.log.api.ProducerTransactions.Outcome;
 import io.mainstay.log.api.ProducerTransactions.Producer;
 import io.mainstay.log.api.ProducerTransactions.Reason;
-import io.mainstay.log.api.ProducerTransactions.Refused;
+import io.mainstay.log.api.ProducerTransactions.Rejected;
 import io.mainstay.log.api.TopicView;
 
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -29,7 +29,7 @@ import java.util.Set;
 /// Transactions of producers: begun, extended and ended.
 ///
 /// @param maxTimeoutMs the longest transaction timeout that a producer may ask for
-record TransactionCalls(Logs logs, ProducerTransactions transactions, int maxTimeoutMs) {
+record TransactionCalls(TopicStore logs, ProducerTransactions transactions, int maxTimeoutMs) {
 
     /// The version of EndTxn that belongs to version 2 of the transaction protocol.
     private static final int SINCE_EPOCH_BUMP = 5;
@@ -49,7 +49,7 @@ record TransactionCalls(Logs logs, ProducerTransactions transactions, int maxTim
         } else {
             Producer known = new Producer(asked.producerId(), asked.producerEpoch());
             transactions
-                    .begin(asked.transactionalId(), asked.transactionTimeoutMs(), known)
+                    .initProducer(asked.transactionalId(), asked.transactionTimeoutMs(), known)
                     .thenAccept(
                             outcome ->
                                     call.answer(
@@ -72,7 +72,7 @@ record TransactionCalls(Logs logs, ProducerTransactions transactions, int maxTim
     }
 
     private static Errors error(Outcome outcome, boolean knowsFenced) {
-        return outcome instanceof Refused(Reason reason)
+        return outcome instanceof Rejected(Reason reason)
                 ? switch (reason) {
                     case FENCED ->
                             knowsFenced ? Errors.PRODUCER_FENCED : Errors.INVALID_PRODUCER_EPOCH;
@@ -93,8 +93,8 @@ record TransactionCalls(Logs logs, ProducerTransactions transactions, int maxTim
         for (AddPartitionsToTxnTopic topic : asked.v3AndBelowTopics()) {
             TopicView known = logs.topics().topic(topic.name());
             for (int partition : topic.partitions()) {
-                if (known != null && known.has(partition)) {
-                    partitions.add(known.partition(partition));
+                if (known != null && known.hasPartition(partition)) {
+                    partitions.add(known.partitionId(partition));
                 } else {
                     allKnown = false;
                 }
@@ -105,7 +105,7 @@ record TransactionCalls(Logs logs, ProducerTransactions transactions, int maxTim
             return;
         }
         transactions
-                .add(
+                .addPartitions(
                         asked.v3AndBelowTransactionalId(),
                         new Producer(asked.v3AndBelowProducerId(), asked.v3AndBelowProducerEpoch()),
                         partitions,
@@ -127,7 +127,7 @@ record TransactionCalls(Logs logs, ProducerTransactions transactions, int maxTim
                     new AddPartitionsToTxnTopicResult().setName(topic.name());
             TopicView known = logs.topics().topic(topic.name());
             for (int partition : topic.partitions()) {
-                boolean there = known != null && known.has(partition);
+                boolean there = known != null && known.hasPartition(partition);
                 its.resultsByPartition()
                         .add(
                                 new AddPartitionsToTxnPartitionResult()
@@ -144,7 +144,7 @@ record TransactionCalls(Logs logs, ProducerTransactions transactions, int maxTim
     void addOffsets(Call call) {
         AddOffsetsToTxnRequestData asked = call.data(AddOffsetsToTxnRequestData.class);
         transactions
-                .add(
+                .addPartitions(
                         asked.transactionalId(),
                         new Producer(asked.producerId(), asked.producerEpoch()),
                         List.of(),
@@ -169,7 +169,7 @@ record TransactionCalls(Logs logs, ProducerTransactions transactions, int maxTim
         }
         boolean bumpsEpoch = call.version() >= SINCE_EPOCH_BUMP;
         transactions
-                .end(
+                .endTransaction(
                         asked.transactionalId(),
                         new Producer(asked.producerId(), asked.producerEpoch()),
                         asked.committed(),

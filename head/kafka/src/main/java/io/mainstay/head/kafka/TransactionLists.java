@@ -3,12 +3,12 @@ package io.mainstay.head.kafka;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 
-import io.mainstay.log.api.Logs;
+import io.mainstay.log.api.TopicStore;
 import io.mainstay.log.api.ProducerTransactions;
-import io.mainstay.log.api.ProducerTransactions.Named;
+import io.mainstay.log.api.ProducerTransactions.TransactionDescription;
 import io.mainstay.log.api.ProducerTransactions.State;
 import io.mainstay.log.api.TopicView;
-import io.mainstay.log.coordinator.ConsumerGroups;
+import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.platform.Clock;
 
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /// Tells admins which producers have a transaction open, since when, and where.
-record TransactionLists(Logs logs, ProducerTransactions transactions, Clock clock) {
+record TransactionLists(TopicStore logs, ProducerTransactions transactions, Clock clock) {
 
     private static final Set<String> STATES =
             Set.of(
@@ -38,13 +38,13 @@ record TransactionLists(Logs logs, ProducerTransactions transactions, Clock cloc
                     "PrepareEpochFence");
 
     /// Kafka's name for the state of a transaction.
-    private static String stateOf(Named its) {
+    private static String stateOf(TransactionDescription its) {
         return switch (its.state()) {
             case OPEN -> "Ongoing";
             case COMMITTING -> "PrepareCommit";
             case ABORTING -> "PrepareAbort";
             case EMPTY ->
-                    switch (its.ending()) {
+                    switch (its.endReason()) {
                         case UNKNOWN, NONE -> "Empty";
                         case REQUESTED, TIMED_OUT, REPLACED ->
                                 its.commit() ? "CompleteCommit" : "CompleteAbort";
@@ -77,7 +77,7 @@ record TransactionLists(Logs logs, ProducerTransactions transactions, Clock cloc
                             "The pattern is nested too deeply"));
             return;
         }
-        for (Named each : transactions.all()) {
+        for (TransactionDescription each : transactions.list()) {
             if (isAskedFor(each, asked) && matches.test(each.name())) {
                 answer.transactionStates()
                         .add(
@@ -90,7 +90,7 @@ record TransactionLists(Logs logs, ProducerTransactions transactions, Clock cloc
         call.answer(answer);
     }
 
-    private boolean isAskedFor(Named each, ListTransactionsRequestData asked) {
+    private boolean isAskedFor(TransactionDescription each, ListTransactionsRequestData asked) {
         List<String> states = asked.stateFilters();
         List<Long> producers = asked.producerIdFilters();
         return (states.isEmpty() || states.contains(stateOf(each)))
@@ -109,7 +109,7 @@ record TransactionLists(Logs logs, ProducerTransactions transactions, Clock cloc
     }
 
     private TransactionState described(String name) {
-        Named its = transactions.find(name);
+        TransactionDescription its = transactions.find(name);
         Errors error;
         if (name.isEmpty()) {
             error = Errors.INVALID_REQUEST;
@@ -123,7 +123,7 @@ record TransactionLists(Logs logs, ProducerTransactions transactions, Clock cloc
         return new TransactionState().setTransactionalId(name).setErrorCode(error.code());
     }
 
-    private TransactionState described(Named its) {
+    private TransactionState described(TransactionDescription its) {
         TransactionState state =
                 new TransactionState()
                         .setTransactionalId(its.name())
@@ -139,7 +139,7 @@ record TransactionLists(Logs logs, ProducerTransactions transactions, Clock cloc
                 add(state, topic.name(), TopicView.indexOf(partition));
             }
         }
-        its.groups().forEach(partition -> add(state, ConsumerGroups.TOPIC, partition));
+        its.groups().forEach(partition -> add(state, ConsumerGroupCoordinator.TOPIC, partition));
         return state;
     }
 

@@ -1,0 +1,86 @@
+package io.mainstay.log.api;
+
+import java.util.Comparator;
+
+/// Who may do what with topics, consumer groups or names of producers. Numbers mean what they mean in Kafka's protocol.
+///
+/// @param resource [#TOPIC], [#GROUP] or [#PRODUCER]
+/// @param pattern [#LITERAL]: `name` is the whole name, or `*` for all; [#PREFIXED]: names that begin so
+/// @param principal `User:ann`, or `User:*` for everybody
+/// @param host the client's address, or `*`
+/// @param operation [#ALL] or one of the others
+/// @param permission [#ALLOW] or [#DENY]
+public record KafkaAcl(
+        byte resource,
+        byte pattern,
+        String name,
+        String principal,
+        String host,
+        byte operation,
+        byte permission)
+        implements Comparable<KafkaAcl> {
+
+    public static final byte TOPIC = 2;
+    public static final byte GROUP = 3;
+
+    /// Kafka calls it a transactional id.
+    public static final byte TRANSACTIONAL_ID = 5;
+
+    public static final byte LITERAL = 3;
+    public static final byte PREFIXED = 4;
+
+    public static final byte DENY = 2;
+    public static final byte ALLOW = 3;
+
+    public static final byte ALL = 2;
+    public static final byte READ = 3;
+    public static final byte WRITE = 4;
+    public static final byte CREATE = 5;
+    public static final byte DELETE = 6;
+    public static final byte ALTER = 7;
+    public static final byte DESCRIBE = 8;
+    public static final byte DESCRIBE_CONFIGS = 10;
+    public static final byte ALTER_CONFIGS = 11;
+
+    public static final String ANY = "*";
+    public static final String ALL_USERS = "User:*";
+
+    private static final Comparator<KafkaAcl> ORDER =
+            Comparator.comparing(KafkaAcl::resource)
+                    .thenComparing(KafkaAcl::name)
+                    .thenComparing(KafkaAcl::pattern)
+                    .thenComparing(KafkaAcl::principal)
+                    .thenComparing(KafkaAcl::host)
+                    .thenComparing(KafkaAcl::operation)
+                    .thenComparing(KafkaAcl::permission);
+
+    @Override
+    public int compareTo(KafkaAcl other) {
+        return ORDER.compare(this, other);
+    }
+
+    /// Whether it is about that one.
+    public boolean matchesResource(byte requested, String resourceName) {
+        return resource == requested
+                && (pattern == PREFIXED
+                        ? resourceName.startsWith(name)
+                        : name.equals(ANY) || name.equals(resourceName));
+    }
+
+    boolean matchesClient(String clientPrincipal, String clientHost) {
+        return (principal.equals(ALL_USERS) || principal.equals(clientPrincipal))
+                && (host.equals(ANY) || host.equals(clientHost));
+    }
+
+    /// Who may read, write, delete or alter may look, too.
+    boolean grants(byte requested) {
+        return operation == ALL
+                || operation == requested
+                || (requested == DESCRIBE
+                        && (operation == READ
+                                || operation == WRITE
+                                || operation == DELETE
+                                || operation == ALTER))
+                || (requested == DESCRIBE_CONFIGS && operation == ALTER_CONFIGS);
+    }
+}

@@ -1,0 +1,160 @@
+package io.mainstay.log.compact;
+
+import io.mainstay.log.rules.BatchRules;
+import io.mainstay.log.view.AbortedTransactionEntry;
+
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
+import org.apache.kafka.common.utils.internals.CloseableIterator;
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Takes records out of batches that nobody needs any more: those that a newer one with the same key replaced, deletions that everybody had time to read,
+/// transactions that were given up, and marks of their ends. What stays keeps its offset. Not thread-safe.
+public final class CompactionFilter {
+
+    private final KeyOffsetMap offsetMap;
+    private final long nowMs;
+
+    /// When a tombstone that this pass sees first may be removed.
+    private final long deleteHorizonMs;
+
+    /// Of each producer: first and last offset of its transactions that were given up.
+    private final Map<Long, TreeMap<Long, Long>> aborted = new HashMap<>();
+
+    /// @param nowMs the raft group's time
+    /// @param deletionMs how long a record without a value stays after a pass has seen it
+    public CompactionFilter(KeyOffsetMap offsetMap, List<AbortedTransactionEntry> aborted, long nowMs, long deleteRetentionMs) {
+        this.offsetMap = offsetMap;
+        this.nowMs = nowMs;
+        this.deleteHorizonMs = nowMs + Math.min(deleteRetentionMs, Long.MAX_VALUE - nowMs);
+        for (AbortedTransactionEntry transaction : aborted) {
+            this.aborted
+                    .computeIfAbsent(transaction.producerId(), id -> new TreeMap<>())
+                    .put(transaction.firstOffset(), transaction.lastOffset());
+        }
+    }
+
+    /// Notes the keys of a batch.
+    ///
+    /// @param batch with its own offset
+    /// @return false if they may not all fit; nothing is noted then
+    public boolean addKeys(ByteBuffer batch) {
+        for (RecordBatch records : MemoryRecords.readableRecords(batch.duplicate()).batches()) {
+            if (isMarkerOrAborted(records)) {
+                continue;
+            }
+            Integer count = records.countOrNull();
+            if (count != null && count > offsetMap.remainingCapacity()) {
+                return false;
+            }
+            try (CloseableIterator<Record> each = records(records)) {
+                while (each.hasNext()) {
+                    Record record = each.next();
+                    if (record.hasKey()) {
+                        offsetMap.put(record.key(), record.offset());
+                    }
+                }
+            }
+        }
+        return true;
+    }
+
+    /// What is left of a batch, which may be the same bytes; `null`: nothing.
+    ///
+    /// Records are streamed twice, since a compressed batch may hold more than the heap.
+    public @Nullable ByteBuffer filter(ByteBuffer bytes) {
+        RecordBatch batch = MemoryRecords.readableRecords(bytes.duplicate()).firstBatch();
+        if (isMarkerOrAborted(batch)) {
+            return null;
+        }
+        int kept = 0;
+        boolean dropsAny = false;
+        boolean keepsTombstone = false;
+        try (CloseableIterator<Record> each = records(batch)) {
+            while (each.hasNext()) {
+                Record record = each.next();
+                if (shouldRetain(batch, record)) {
+                    kept++;
+                    keepsTombstone |= !record.hasValue();
+                } else {
+                    dropsAny = true;
+                }
+            }
+        }
+        if (kept == 0) {
+            return null;
+        }
+        boolean setsHorizon = keepsTombstone && batch.deleteHorizonMs().isEmpty();
+        if (!dropsAny && !setsHorizon) {
+            return bytes;
+        }
+        long horizonMs =
+                setsHorizon
+                        ? deleteHorizonMs
+                        : batch.deleteHorizonMs().orElse(RecordBatch.NO_TIMESTAMP);
+        return rewrite(batch, horizonMs);
+    }
+
+    private ByteBuffer rewrite(RecordBatch batch, long horizonMs) {
+        boolean appendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
+        MemoryRecordsBuilder builder =
+                new MemoryRecordsBuilder(
+                        new ByteBufferOutputStream(batch.sizeInBytes()),
+                        batch.magic(),
+                        Compression.of(batch.compressionType()).build(),
+                        batch.timestampType(),
+                        batch.baseOffset(),
+                        appendTime ? batch.maxTimestamp() : RecordBatch.NO_TIMESTAMP,
+                        batch.producerId(),
+                        batch.producerEpoch(),
+                        batch.baseSequence(),
+                        batch.isTransactional(),
+                        false,
+                        batch.partitionLeaderEpoch(),
+                        Integer.MAX_VALUE,
+                        horizonMs);
+        try (builder;
+                CloseableIterator<Record> each = records(batch)) {
+            while (each.hasNext()) {
+                Record record = each.next();
+                if (shouldRetain(batch, record)) {
+                    builder.append(record);
+                }
+            }
+            builder.overrideLastOffset(batch.lastOffset());
+            return builder.build().buffer();
+        }
+    }
+
+    private static CloseableIterator<Record> records(RecordBatch batch) {
+        return batch.streamingIterator(
+                BufferSupplier.NO_CACHING, BatchRules.MAX_DECOMPRESSED_RECORD_BYTES);
+    }
+
+    private boolean isMarkerOrAborted(RecordBatch batch) {
+        if (batch.isControlBatch()) {
+            return true;
+        }
+        TreeMap<Long, Long> abortedRanges = batch.isTransactional() ? aborted.get(batch.producerId()) : null;
+        Map.Entry<Long, Long> range = abortedRanges == null ? null : abortedRanges.floorEntry(batch.baseOffset());
+        return range != null && batch.baseOffset() <= range.getValue();
+    }
+
+    private boolean shouldRetain(RecordBatch batch, Record record) {
+        return record.hasKey()
+                && offsetMap.isLatest(record.key(), record.offset())
+                && (record.hasValue() || nowMs < batch.deleteHorizonMs().orElse(Long.MAX_VALUE));
+    }
+}

@@ -1,0 +1,125 @@
+package io.mainstay.log.coordinator;
+
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.log.api.ConsumerGroupAdmin;
+import io.mainstay.log.api.TopicView;
+import io.mainstay.log.coordinator.ConsumerGroupRpcs.EndTransactionRequest;
+import io.mainstay.log.coordinator.ConsumerGroupRpcs.ResetRequest;
+
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/// [Groups] of a whole cluster: each is asked of the node that coordinates it.
+final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
+
+    private static final int NO_COORDINATOR = -1;
+
+    private final PeerRpc rpc;
+    private final LocalConsumerGroupAdmin local;
+    private final ToIntFunction<String> coordinator;
+    private final Supplier<Set<Integer>> coordinators;
+
+    /// @param own groups that this node coordinates
+    /// @param coordinator of a group by its name, or -1
+    /// @param coordinators the nodes that coordinate groups, with -1 if a partition has no leader
+    ClusterConsumerGroupAdmin(
+            PeerRpc rpc,
+            LocalConsumerGroupAdmin local,
+            ToIntFunction<String> coordinator,
+            Supplier<Set<Integer>> coordinators) {
+        this.coordinators = coordinators;
+        this.rpc = rpc;
+        this.local = local;
+        this.coordinator = coordinator;
+        // A failed read sends no response, so the caller times out instead of seeing no groups.
+        rpc.serve(ConsumerGroupRpcs.LIST, (node, request, done) -> local.list().thenAccept(done));
+        rpc.serve(
+                ConsumerGroupRpcs.DESCRIBE, (node, name, done) -> local.describe(name).thenAccept(done));
+        rpc.serve(ConsumerGroupRpcs.RESET, (node, resetRequest, done) -> resetOffsets(resetRequest).thenAccept(done));
+    }
+
+    private static ResetOutcome rejectUnavailable() {
+        return new ResetOutcome.Rejected(UNAVAILABLE);
+    }
+
+    private CompletableFuture<ResetOutcome> resetOffsets(ResetRequest resetRequest) {
+        TopicView topic = local.topicStore().topics().topic(resetRequest.topic());
+        return topic == null
+                ? CompletableFuture.completedFuture(
+                        new ResetOutcome.Rejected("there is no topic '" + resetRequest.topic() + "'"))
+                : local.resetOffsets(resetRequest.group(), topic, resetRequest.to(), resetRequest.dryRun());
+    }
+
+    /// Ends a transaction in the offsets of consumer groups.
+    ///
+    /// @param node that coordinates them, another one than this
+    CompletableFuture<Boolean> endTransaction(int node, EndTransactionRequest end) {
+        return call(node, ConsumerGroupRpcs.END_TRANSACTION, end, false);
+    }
+
+    private <Q, A> CompletableFuture<A> call(int node, RpcMethod<Q, A> method, Q request, A fallback) {
+        CompletableFuture<A> response = new CompletableFuture<>();
+        rpc.call(node, method, request, result -> response.complete(result.orElse(fallback)));
+        return response;
+    }
+
+    /// Whether the group is asked for here.
+    private boolean isLocal(int node) {
+        return node == NO_COORDINATOR || node == rpc.transport().self();
+    }
+
+    @Override
+    public CompletableFuture<List<Group>> list() {
+        if (rpc.transport().others().isEmpty()) {
+            return local.list();
+        }
+        CompletableFuture<List<Group>> all = new CompletableFuture<>();
+        rpc.callAll(
+                ConsumerGroupRpcs.LIST,
+                true,
+                responses -> {
+                    if (!responses.byNode().keySet().containsAll(coordinators.get())) {
+                        all.completeExceptionally(unavailable());
+                        return;
+                    }
+                    List<Group> found = new ArrayList<>();
+                    responses.byNode().values().forEach(found::addAll);
+                    found.sort(Comparator.comparing(Group::name));
+                    all.complete(found);
+                });
+        return all;
+    }
+
+    @Override
+    public CompletableFuture<Details> describe(String name) {
+        int node = coordinator.applyAsInt(name);
+        return isLocal(node) ? local.describe(name) : remoteDetails(node, name);
+    }
+
+    private CompletableFuture<Details> remoteDetails(int node, String name) {
+        CompletableFuture<Optional<Details>> response = new CompletableFuture<>();
+        rpc.call(node, ConsumerGroupRpcs.DESCRIBE, name, response::complete);
+        return response.thenApply(details -> details.orElseThrow(ClusterConsumerGroupAdmin::unavailable));
+    }
+
+    private static RuntimeException unavailable() {
+        return new CoordinatorNotAvailableException(UNAVAILABLE);
+    }
+
+    @Override
+    public CompletableFuture<ResetOutcome> resetOffsets(String name, TopicView topic, ResetTarget to, boolean dryRun) {
+        int node = coordinator.applyAsInt(name);
+        return isLocal(node)
+                ? local.resetOffsets(name, topic, to, dryRun)
+                : call(node, ConsumerGroupRpcs.RESET, new ResetRequest(name, topic.name(), to, dryRun), rejectUnavailable());
+    }
+}

@@ -1,0 +1,323 @@
+package io.mainstay.log.coordinator;
+
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.log.api.ConsumerGroupAdmin;
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.api.ProducerTransactions.Producer;
+import io.mainstay.log.api.ShareProgressStore;
+import io.mainstay.log.api.TopicView;
+import io.mainstay.log.api.TopicsView;
+import io.mainstay.log.coordinator.GroupCoordinatorPartition.Leadership;
+import io.mainstay.log.state.ConsumerGroupsMachine;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.Threads;
+
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
+import org.apache.kafka.coordinator.group.GroupCoordinatorService;
+import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.apache.kafka.server.util.timer.TimerTask;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.IntFunction;
+
+/// Runs Kafka's group coordinator for the partitions of [#TOPIC] that this node leads.
+///
+/// A group belongs to one partition by its name. The coordinator's records are stored in a table in
+/// that partition's raft group; see [CoordinatorPartition].
+public final class ConsumerGroupCoordinator implements AutoCloseable {
+
+    /// Whose partitions say where consumer groups lie. It is made with the first group.
+    public static final String TOPIC = "__consumer_offsets";
+
+    /// For ever: a group's name says in which of them it is.
+    public static final int PARTITIONS = 16;
+
+    private static final Duration TICK = Duration.ofMillis(20);
+    private static final Duration IDLE_TICK = Duration.ofMillis(CoordinatorTimer.IDLE_POLL_MS);
+    private static final long BACKOFF_MS = 20;
+    private static final int NOT_LEADER = -1;
+
+    private final TopicStore topicStore;
+    private final TransactionStateStore transactions;
+    private final CoordinatorPartitions coordinatorPartitions;
+    private final Map<Integer, Replica> replicas = new TreeMap<>();
+    private final List<GroupCoordinatorPartition> partitions = new ArrayList<>();
+    private final CoordinatorTimer timer;
+    private final CoordinatorEventQueue events;
+    private final Threads.Handle ticker;
+    private final CoordinatorAssembly coordinator;
+    private final OffsetRequestHandler offsets;
+    private final GroupRequestRouter requests;
+
+    /// `null`: there are no other nodes.
+    private final @Nullable ClusterConsumerGroupAdmin clusterAdmin;
+
+    /// The topics that the coordinator has been given.
+    private volatile TopicsView knownTopics = TopicsView.NONE;
+
+    private volatile boolean mirrorsToTopic;
+    private long imageVersion;
+
+    /// The raft groups of this node.
+    ///
+    /// @param data the data groups with a replica here
+    /// @param machines of each of them, by its id
+    public record Storage(
+            RaftGroup meta, List<RaftGroup> data, IntFunction<ConsumerGroupsMachine> machines) {}
+
+    /// The coordinator's threads. Each runs its tasks in order, one at a time.
+    ///
+    /// @param events serves requests: an offset commit takes microseconds of it
+    /// @param background loads partitions, and computes the assignments of large groups
+    public record Executors(Executor events, Executor background) {}
+
+    /// This node's replica of a raft group.
+    private final class Replica implements RaftGroup.LeadershipListener {
+        private final RaftGroup group;
+        private final ConsumerGroupsMachine machine;
+        private volatile int term = NOT_LEADER;
+
+        Replica(RaftGroup group, ConsumerGroupsMachine machine) {
+            this.group = group;
+            this.machine = machine;
+        }
+
+        @Override
+        public void onLeadershipGained(int newTerm) {
+            term = newTerm;
+            events.execute(ConsumerGroupCoordinator.this::updateLeadership);
+        }
+
+        @Override
+        public void onLeadershipLost(int oldTerm) {
+            term = NOT_LEADER;
+            events.execute(ConsumerGroupCoordinator.this::updateLeadership);
+        }
+    }
+
+    /// Starts to serve. The raft groups are running.
+    ///
+    /// @param shares what share groups read
+    /// @param questions to other nodes, `null`: there are none
+    public ConsumerGroupCoordinator(
+            Platform platform,
+            Executors executors,
+            Storage storage,
+            TopicStore topicStore,
+            TransactionStateStore transactions,
+            ShareProgressStore shares,
+            @Nullable PeerRpc rpc) {
+        this.topicStore = topicStore;
+        this.transactions = transactions;
+        this.coordinatorPartitions = new CoordinatorPartitions(topicStore, TOPIC, PARTITIONS);
+        PlatformTime time = new PlatformTime(platform.clock());
+        this.timer = new CoordinatorTimer(time);
+        this.events = new CoordinatorEventQueue(executors.events);
+        GroupCoordinatorPartition.Context context =
+                new GroupCoordinatorPartition.Context(
+                        events::execute,
+                        executors.background,
+                        this::afterBackoff,
+                        time,
+                        this::service);
+        for (int i = 0; i < PARTITIONS; i++) {
+            int index = i;
+            partitions.add(
+                    new GroupCoordinatorPartition(
+                            i,
+                            context,
+                            () -> isEmpty(index),
+                            producer -> abortIfOrphaned(index, producer)));
+        }
+        CoordinatorStorageAdapter adapter = new CoordinatorStorageAdapter(partitions);
+        this.coordinator =
+                CoordinatorAssembly.of(
+                        PARTITIONS,
+                        new CoordinatorAssembly.Parts(
+                                time,
+                                timer,
+                                events,
+                                adapter,
+                                adapter,
+                                new AssignmentExecutor(executors.background),
+                                new SharePersister(shares, topicStore)));
+        this.offsets =
+                new OffsetRequestHandler(
+                        service(),
+                        events::execute,
+                        partitions,
+                        storage.meta,
+                        topicStore::topics,
+                        transactions);
+        this.requests = new GroupRequestRouter(service(), offsets);
+        this.clusterAdmin =
+                rpc == null
+                        ? null
+                        : new ClusterConsumerGroupAdmin(rpc, localAdmin(), this::coordinator, coordinatorPartitions::leaders);
+        if (rpc != null) {
+            rpc.serve(
+                    ConsumerGroupRpcs.END_TRANSACTION,
+                    (node, end, done) ->
+                            offsets.endTransaction(end.partition(), end.producer(), end.commit())
+                                    .thenAccept(done));
+        }
+        service().startup(() -> PARTITIONS);
+        for (RaftGroup group : storage.data) {
+            replicas.put(group.id(), new Replica(group, storage.machines.apply(group.id())));
+        }
+        replicas.values().forEach(replica -> replica.group.addListener(replica));
+        Threads.Ticker ticking =
+                platform.threads()
+                        .every("mainstay-consumer-groups-timer", TICK, IDLE_TICK, this::tick);
+        this.ticker = ticking;
+        timer.setWakeup(ticking::wakeUp);
+    }
+
+    private GroupCoordinatorService service() {
+        return coordinator.service();
+    }
+
+    private void abortIfOrphaned(int partition, Producer producer) {
+        var unused = offsets.abortIfOrphaned(partition, producer);
+    }
+
+    private boolean tick() {
+        if (mirrorsToTopic != transactions.supportsNumberedTransactions()) {
+            events.execute(this::updateLeadership);
+        }
+        return timer.runDueTasks();
+    }
+
+    private void afterBackoff(Runnable task) {
+        timer.add(
+                new TimerTask(BACKOFF_MS) {
+                    @Override
+                    public void run() {
+                        events.execute(task);
+                    }
+                });
+    }
+
+    /// Whether a partition of [#TOPIC] has never had a record.
+    private boolean isEmpty(int partition) {
+        TopicView topic = knownTopics.topic(TOPIC);
+        PartitionOffsets localOffsets = topic == null ? null : topicStore.localOffsets(topic, partition);
+        return localOffsets == null || localOffsets.end() == 0;
+    }
+
+    /// Told of each new view of the topics, and of the first one. Apply thread.
+    public void onTopicsChanged(TopicsView view) {
+        TopicImage.Delta delta = TopicImage.Delta.of(knownTopics, new TopicImage(view, ++imageVersion));
+        List<GroupCoordinatorShard.DeletedTopic> deletedTopics =
+                knownTopics.all().stream()
+                        .filter(topic -> view.topic(topic.id()) == null)
+                        .map(
+                                topic ->
+                                        new GroupCoordinatorShard.DeletedTopic(
+                                                TopicImage.idOf(topic), topic.name()))
+                        .toList();
+        coordinator.onTopicsChanged(delta);
+        knownTopics = view;
+        if (!deletedTopics.isEmpty()) {
+            coordinator
+                    .runtime()
+                    .<Void>scheduleWriteAllOperation(
+                            "topics-deleted", shard -> deleteTopicOffsets(shard, deletedTopics));
+        }
+        events.execute(this::updateLeadership);
+    }
+
+    private static CoordinatorResult<Void, CoordinatorRecord> deleteTopicOffsets(
+            GroupCoordinatorShard shard, List<GroupCoordinatorShard.DeletedTopic> deletedTopics) {
+        return shard.onTopicsDeleted(deletedTopics);
+    }
+
+    /// Told of the settings of a group that differ from the usual ones. Apply thread.
+    public void onSettingsChanged(String group, Map<String, String> settings) {
+        Properties all = new Properties();
+        all.putAll(settings);
+        coordinator.settings().updateGroupConfig(group, all);
+    }
+
+    /// Coordinates the partitions that are led here, and no others. Event thread.
+    private void updateLeadership() {
+        mirrorsToTopic = transactions.supportsNumberedTransactions();
+        TopicView topic = knownTopics.topic(TOPIC);
+        for (int i = 0; topic != null && i < Math.min(PARTITIONS, topic.partitions()); i++) {
+            Replica replica = replicas.get(topic.raftGroups().get(i));
+            int term = replica == null ? NOT_LEADER : replica.term;
+            long mirrorPartition = mirrorsToTopic ? topic.partitionId(i) : CoordinatorWriteQueue.NO_MIRROR;
+            partitions
+                    .get(i)
+                    .onLeadership(
+                            replica == null || term == NOT_LEADER
+                                    ? null
+                                    : new Leadership(replica.group, replica.machine, term, mirrorPartition));
+        }
+    }
+
+    /// Makes the place of consumer groups if there is none yet.
+    ///
+    /// @return whether there is one now
+    public CompletableFuture<Boolean> ensureTopic() {
+        return coordinatorPartitions.ensureTopic();
+    }
+
+    /// Lets offsets count that were committed in a transaction, or forgets them: at the node that coordinates those groups.
+    ///
+    /// @param partition of consumer groups
+    /// @return whether that is on the disk
+    CompletableFuture<Boolean> endTransaction(int partition, Producer producer, boolean commit) {
+        int leader = coordinatorPartitions.leaderOf(partition);
+        return clusterAdmin == null || leader < 0 || leader == topicStore.nodeId()
+                ? offsets.endTransaction(partition, producer, commit)
+                : clusterAdmin.endTransaction(leader, new ConsumerGroupRpcs.EndTransactionRequest(partition, producer, commit));
+    }
+
+    /// The node that coordinates a consumer group; -1: nobody does at the moment.
+    public int coordinator(String group) {
+        return coordinatorPartitions.leaderOf(partitionOf(group));
+    }
+
+    /// The partition of a consumer group.
+    int partitionOf(String group) {
+        return coordinator.service().partitionFor(group);
+    }
+
+    /// For the admin API.
+    public ConsumerGroupAdmin admin() {
+        return clusterAdmin == null ? localAdmin() : clusterAdmin;
+    }
+
+    private LocalConsumerGroupAdmin localAdmin() {
+        return new LocalConsumerGroupAdmin(service(), offsets, topicStore, this::ensureTopic);
+    }
+
+    /// Answers a request of a member or a tool, as a broker of Kafka does; exceptionally with one of its errors.
+    ///
+    /// @param version of the answer
+    public CompletableFuture<? extends ApiMessage> handle(
+            AuthorizableRequestContext context, AbstractRequest request, short version) {
+        return requests.handle(context, request, version);
+    }
+
+    @Override
+    public void close() {
+        ticker.close();
+        coordinator.service().shutdown();
+    }
+}

@@ -1,0 +1,84 @@
+package io.mainstay.log.coordinator;
+
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.server.util.timer.Timer;
+import org.apache.kafka.server.util.timer.TimerTask;
+import org.apache.kafka.server.util.timer.TimerTaskEntry;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/// What the coordinator wants to do later: members that are silent for too long, offsets that are too old. Thread-safe.
+final class CoordinatorTimer implements Timer {
+
+    /// How often [#run] is called at least.
+    static final int IDLE_POLL_MS = 100;
+
+    private final Time time;
+    private volatile Runnable wakeup = () -> {};
+    private final PriorityQueue<TimerTaskEntry> tasks =
+            new PriorityQueue<>(Comparator.comparingLong((TimerTaskEntry entry) -> entry.expirationMs));
+
+    CoordinatorTimer(Time time) {
+        this.time = time;
+    }
+
+    private long nowMs() {
+        return time.hiResClockMs();
+    }
+
+    /// @param soon lets [#run] be called within milliseconds
+    void setWakeup(Runnable callback) {
+        wakeup = callback;
+    }
+
+    @Override
+    public void add(TimerTask task) {
+        TimerTaskEntry entry = new TimerTaskEntry(task, nowMs() + task.delayMs);
+        synchronized (this) {
+            tasks.add(entry);
+        }
+        if (task.delayMs < IDLE_POLL_MS) {
+            wakeup.run();
+        }
+    }
+
+    /// Runs what is due. They only hand something over, so any thread will do.
+    ///
+    /// @return whether something is due before long
+    boolean runDueTasks() {
+        List<TimerTaskEntry> due = new ArrayList<>();
+        synchronized (this) {
+            long now = nowMs();
+            while (!tasks.isEmpty() && tasks.element().expirationMs <= now) {
+                due.add(tasks.remove());
+            }
+        }
+        for (TimerTaskEntry entry : due) {
+            if (!entry.cancelled()) {
+                entry.timerTask.run();
+            }
+        }
+        synchronized (this) {
+            return !tasks.isEmpty() && tasks.element().expirationMs <= nowMs() + IDLE_POLL_MS;
+        }
+    }
+
+    /// Time goes by itself here.
+    @Override
+    public boolean advanceClock(long timeoutMs) {
+        return false;
+    }
+
+    @Override
+    public synchronized int size() {
+        return tasks.size();
+    }
+
+    @Override
+    public synchronized void close() {
+        tasks.clear();
+    }
+}

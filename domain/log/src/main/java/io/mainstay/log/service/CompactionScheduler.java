@@ -1,0 +1,191 @@
+package io.mainstay.log.service;
+
+import io.mainstay.kernel.group.LargeCommands;
+import io.mainstay.log.api.AppendOutcome;
+import io.mainstay.log.api.ArrivalMark;
+import io.mainstay.log.api.TopicSetting;
+import io.mainstay.log.api.TopicView;
+import io.mainstay.log.api.TopicsView;
+import io.mainstay.log.compact.CompactionPass;
+import io.mainstay.log.compact.KeyOffsetMap;
+import io.mainstay.log.compact.CompactionFilter;
+import io.mainstay.log.rules.BatchRules;
+import io.mainstay.log.rules.RetentionRules;
+import io.mainstay.log.view.BatchLocation;
+import io.mainstay.log.view.PartitionView;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/// Compacts the partitions that are led here, one after the other, when a topic's settings say that it is worth it. They mean what they mean in Kafka, where
+/// whole files are looked at; here only the newest batch of a partition is never touched.
+final class CompactionScheduler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CompactionScheduler.class);
+
+    /// So many new bytes are worth a pass whatever `segment.bytes` says.
+    private static final long MAX_DIRTY_THRESHOLD_BYTES = 16L << 20;
+
+    /// For keys: a thirty-second of the heap, 350,000 of them for each 256 MiB.
+    private static final long OFFSET_MAP_BYTES = Math.max(1L << 20, Runtime.getRuntime().maxMemory() / 32);
+
+    private static final long WRITE_TIMEOUT_SECONDS = 30;
+
+    private final Map<Integer, PartitionRaftGroup> groups;
+    private final Supplier<TopicsView> topics;
+    private volatile boolean stopping;
+
+    CompactionScheduler(Map<Integer, PartitionRaftGroup> groups, Supplier<TopicsView> topics) {
+        this.groups = groups;
+        this.topics = topics;
+    }
+
+    /// On a thread of its own: a pass reads and writes a whole partition.
+    void run() {
+        for (TopicView topic : topics.get().all()) {
+            if (topic.isCompacted()) {
+                for (int i = 0; i < topic.partitions() && !stopping; i++) {
+                    compact(topic, i);
+                }
+            }
+        }
+    }
+
+    /// Ends after the present step.
+    void stop() {
+        stopping = true;
+    }
+
+    private void compact(TopicView topic, int partition) {
+        PartitionRaftGroup group = groups.get(topic.raftGroups().get(partition));
+        PartitionView view =
+                group == null ? null : group.machine().partition(topic.partitionId(partition));
+        if (group == null || view == null || !group.isLeader()) {
+            return;
+        }
+        try {
+            long nowMs = group.group().timeMs();
+            long limit = limitOffset(topic, view, nowMs);
+            if (limit > Math.max(view.start(), view.compaction().end())
+                    && isDue(topic, view, nowMs)) {
+                CompactionFilter filter =
+                        new CompactionFilter(
+                                new KeyOffsetMap(OFFSET_MAP_BYTES),
+                                view.aborted(),
+                                nowMs,
+                                topic.number(TopicSetting.DELETE_RETENTION_MS));
+                boolean done = new CompactionPass(view, new RaftStorage(group), filter).run(limit);
+                LOG.debug(
+                        "topic {}: a pass over partition {} {}",
+                        topic.name(),
+                        partition,
+                        done ? "is finished" : "was given up");
+            }
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            LOG.warn("topic {}: partition {} is not compacted", topic.name(), partition, e);
+        }
+    }
+
+    /// What is newer stays as it is.
+    private static long limitOffset(TopicView topic, PartitionView view, long nowMs) {
+        BatchLocation last = view.lastBatch();
+        if (last == null) {
+            return view.start();
+        }
+        long limit = Math.min(view.stableEnd(), last.baseOffset());
+        long lagMs = topic.number(TopicSetting.MIN_COMPACTION_LAG_MS);
+        long tooRecentMs = nowMs - lagMs + 1;
+        long oldBefore =
+                Math.max(
+                        view.compaction().end(),
+                        RetentionRules.markOf(topic, view).arrivedBefore(tooRecentMs));
+        BatchLocation firstTooRecent = lagMs <= 0 ? null : view.firstBatchSince(tooRecentMs, oldBefore);
+        return firstTooRecent == null ? limit : Math.min(limit, firstTooRecent.baseOffset());
+    }
+
+    private static boolean isDue(TopicView topic, PartitionView view, long nowMs) {
+        long dirty = view.compaction().dirtyBytes();
+        long from = Math.max(view.start(), view.compaction().end());
+        List<BatchLocation> oldest = view.batches(from, view.end(), 1);
+        long ageMs = oldest.isEmpty() ? 0 : nowMs - oldest.getFirst().maxTimestampMs();
+        ArrivalMark mark = RetentionRules.markOf(topic, view);
+        if (from < mark.endOffset()) {
+            ageMs = Math.max(ageMs, nowMs - mark.timeMs());
+        }
+        if (ageMs > topic.number(TopicSetting.MAX_COMPACTION_LAG_MS)) {
+            return true;
+        }
+        boolean hasEnoughDirty =
+                dirty >= Math.min(MAX_DIRTY_THRESHOLD_BYTES, topic.number(TopicSetting.SEGMENT_BYTES))
+                        || ageMs >= topic.number(TopicSetting.SEGMENT_MS);
+        double minDirtyRatio = Double.parseDouble(topic.setting(TopicSetting.MIN_CLEANABLE_DIRTY_RATIO));
+        return hasEnoughDirty && dirty >= minDirtyRatio * view.bytes();
+    }
+
+    private final class RaftStorage implements CompactionPass.Storage {
+
+        private final PartitionRaftGroup group;
+
+        RaftStorage(PartitionRaftGroup group) {
+            this.group = group;
+        }
+
+        @Override
+        public ByteBuffer read(BatchLocation location) throws IOException {
+            return group.group().payloads().read(location.address(), location.bytes());
+        }
+
+        @Override
+        public boolean write(List<ByteBuffer> commands) {
+            CompletableFuture<?>[] results = new CompletableFuture<?>[commands.size()];
+            for (int i = 0; i < results.length; i++) {
+                CompletableFuture<AppendOutcome> result = new CompletableFuture<>();
+                group.propose(commands.get(i), result::complete);
+                results[i] = result;
+            }
+            return await(results);
+        }
+
+        @Override
+        public boolean writeLarge(ByteBuffer header, ByteBuffer batch) {
+            CompletableFuture<AppendOutcome> result = new CompletableFuture<>();
+            group.proposeLarge(header, batch, result::complete);
+            return await(result);
+        }
+
+        /// Above what producers may write, since a batch can grow when it is compressed again.
+        @Override
+        public int maxBatchBytes() {
+            return group.group().acceptsLargeCommands()
+                    ? LargeCommands.MAX_BYTES
+                    : BatchRules.MAX_SMALL_BYTES;
+        }
+
+        private boolean await(CompletableFuture<?>... results) {
+            try {
+                CompletableFuture.allOf(results).get(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return false;
+            } catch (ExecutionException | TimeoutException e) {
+                return false;
+            }
+            for (CompletableFuture<?> result : results) {
+                if (!(result.resultNow() instanceof AppendOutcome.Stored)) {
+                    return false;
+                }
+            }
+            return !stopping;
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.mainstay.log.service;
+
+import io.mainstay.log.api.AppendOutcome;
+import io.mainstay.log.api.GroupSetting;
+import io.mainstay.log.api.GroupSettingStore;
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.api.ReadOutcome;
+import io.mainstay.log.api.ShareGroupPartition;
+import io.mainstay.log.api.StoredRecords;
+import io.mainstay.log.api.TopicChange;
+import io.mainstay.log.api.TopicChangeOutcome;
+import io.mainstay.log.api.TopicSetting;
+import io.mainstay.log.api.TopicView;
+import io.mainstay.log.command.BatchHeader;
+import io.mainstay.log.rules.BatchRules;
+import io.mainstay.log.share.DeadRecord;
+import io.mainstay.log.stream.DeadLetterRecords;
+import io.mainstay.log.stream.DeadLetterRecords.Batch;
+import io.mainstay.log.stream.DeadLetterRecords.Origin;
+import io.mainstay.platform.Clock;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/// Brings records that no member of a share group gets any more to the topic that the group has for them. What cannot be written stays where it is, to be tried again; the log says why. Thread-safe.
+final class DeadLetterWriter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
+
+    /// Between two complaints about one group.
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final TopicStore topicStore;
+    private final GroupSettingStore settings;
+    private final Clock clock;
+    private final Executor workers;
+    private final Map<String, Long> lastWarningNanos = new ConcurrentHashMap<>();
+
+    /// @param workers unfold records, which may take a while
+    DeadLetterWriter(TopicStore topicStore, GroupSettingStore settings, Clock clock, Executor workers) {
+        this.topicStore = topicStore;
+        this.settings = settings;
+        this.clock = clock;
+        this.workers = workers;
+    }
+
+    /// Whether the group has a topic for them.
+    boolean isEnabled(String group) {
+        return !settings.value(group, GroupSetting.DEAD_LETTER_TOPIC).isEmpty();
+    }
+
+    /// @param from the topic of the partition in `key`
+    /// @param dead at least one, in the order of their offsets
+    /// @return how many of the first ones need nothing more
+    CompletableFuture<Integer> write(ShareGroupPartition key, TopicView from, List<DeadRecord> dead) {
+        String group = key.group();
+        if (!isEnabled(group)) {
+            return CompletableFuture.completedFuture(dead.size());
+        }
+        String name = settings.value(group, GroupSetting.DEAD_LETTER_TOPIC);
+        TopicView to = topicStore.topics().topic(name);
+        if (to == null) {
+            return createTopic(group, name);
+        }
+        if (!to.setting(TopicSetting.DEAD_LETTER_ENABLE).equals("true")) {
+            return retryLater(
+                    group,
+                    "the topic '%s' does not take any: set its %s to true"
+                            .formatted(name, TopicSetting.DEAD_LETTER_ENABLE.key()));
+        }
+        Origin origin = new Origin(group, from.name(), TopicView.indexOf(key.partition()));
+        if (!settings.value(group, GroupSetting.DEAD_LETTER_COPY_RECORD).equals("true")) {
+            return append(origin, to, dead, StoredRecords.NONE);
+        }
+        CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
+        topicStore.read(
+                // The batch with the first one.
+                new TopicStore.ReadRequest(from, origin.partition(), dead.getFirst().offset(), 1, false),
+                read::complete);
+        return read.thenComposeAsync(outcome -> appendWithRecords(origin, to, dead, outcome), workers);
+    }
+
+    private CompletableFuture<Integer> appendWithRecords(
+            Origin origin, TopicView to, List<DeadRecord> dead, ReadOutcome outcome) {
+        return switch (outcome) {
+            case ReadOutcome.Found(var _, StoredRecords records, var _) ->
+                    append(origin, to, dead, records);
+            case ReadOutcome.NotLeader _ -> CompletableFuture.completedFuture(0);
+            // That there was a record is still worth a word.
+            case ReadOutcome.OutOfRange _, ReadOutcome.NoPartition _, ReadOutcome.Corrupt _ ->
+                    append(origin, to, dead, StoredRecords.NONE);
+        };
+    }
+
+    private CompletableFuture<Integer> append(
+            Origin origin, TopicView to, List<DeadRecord> dead, StoredRecords found) {
+        long maxBytes = Math.min(to.number(TopicSetting.MAX_MESSAGE_BYTES), BatchRules.MAX_BATCH_BYTES);
+        Batch batch =
+                DeadLetterRecords.of(
+                        origin, dead, found, clock.wallMs(), (int) maxBytes - BatchHeader.BYTES);
+        CompletableFuture<Integer> written = new CompletableFuture<>();
+        topicStore.appendOrForward(
+                to,
+                origin.partition() % to.partitions(),
+                batch.bytes(),
+                outcome -> {
+                    switch (outcome) {
+                        case AppendOutcome.Stored _, AppendOutcome.Duplicate _ ->
+                                written.complete(batch.count());
+                        case AppendOutcome.Rejected(var _, String message, var _) -> {
+                            warn(origin.group(), to.name() + ": " + message);
+                            written.complete(0);
+                        }
+                        case AppendOutcome.Unknown _ -> written.complete(0);
+                    }
+                });
+        return written;
+    }
+
+    private CompletableFuture<Integer> createTopic(String group, String name) {
+        return topicStore.change(
+                        new TopicChange.Create(
+                                name, 1, Map.of(TopicSetting.DEAD_LETTER_ENABLE.key(), "true")))
+                .thenApply(
+                        outcome -> {
+                            if (outcome instanceof TopicChangeOutcome.Rejected(var reason, String message)
+                                    && reason != TopicChangeOutcome.Reason.EXISTS) {
+                                warn(group, message);
+                            }
+                            return 0;
+                        });
+    }
+
+    private CompletableFuture<Integer> retryLater(String group, String reason) {
+        warn(group, reason);
+        return CompletableFuture.completedFuture(0);
+    }
+
+    private void warn(String group, String reason) {
+        long now = clock.nanoTime();
+        Long before = lastWarningNanos.get(group);
+        if (before == null || now - before >= WARNING_INTERVAL_NANOS) {
+            lastWarningNanos.put(group, now);
+            LOG.warn("dead letters of the share group '{}' have to wait: {}", group, reason);
+        }
+    }
+}

@@ -1,0 +1,207 @@
+package io.mainstay.log.service;
+
+import io.mainstay.kernel.group.CommandBatcher;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.log.api.AppendOutcome;
+import io.mainstay.log.api.AppendOutcome.Reason;
+import io.mainstay.log.api.AppendOutcome.Rejected;
+import io.mainstay.log.api.AppendOutcome.Unknown;
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.command.PartitionCommand.SequenceCheck;
+import io.mainstay.log.command.PartitionCommand.TransactionEnd;
+import io.mainstay.log.command.PartitionCommandCodec;
+import io.mainstay.log.rules.BatchRules;
+import io.mainstay.log.service.ProducerAppendHandler.Checks;
+import io.mainstay.log.state.PartitionsMachine;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/// The partitions of one raft group with a member on this node: the way to its log and to its bytes. Thread-safe.
+final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
+
+    /// Of batches that wait for the log, in the heap.
+    private static final long MAX_PENDING_BYTES = TopicStore.MAX_QUEUED_BYTES;
+
+    private static final int NOT_LEADER = -1;
+
+    private final RaftGroup group;
+    private final PartitionsMachine machine;
+    private final CommandBatcher<AppendOutcome> commands;
+    private final Runnable onLeadershipGained;
+    private volatile int term = NOT_LEADER;
+
+    /// @param gained is told that the group is led here from now on, on the apply thread
+    PartitionRaftGroup(RaftGroup group, PartitionsMachine machine, Runnable onLeadershipGained) {
+        this.group = group;
+        this.machine = machine;
+        this.onLeadershipGained = onLeadershipGained;
+        this.commands =
+                new CommandBatcher<>(group, MachineId.LOGS, MAX_PENDING_BYTES, new FailureMapper());
+    }
+
+    RaftGroup group() {
+        return group;
+    }
+
+    PartitionsMachine machine() {
+        return machine;
+    }
+
+    boolean isLeader() {
+        return term != NOT_LEADER;
+    }
+
+    /// Of the partitions here: the term of their leader, if that is this node.
+    int leaderEpoch() {
+        return term;
+    }
+
+    /// Of any node, as this one knows it; `null` if nobody leads.
+    TopicStore.@Nullable Leadership leadership() {
+        RaftGroup.GroupStatus status = group.status();
+        boolean isFollower =
+                status.role() == RaftGroup.Role.FOLLOWER || status.role() == RaftGroup.Role.OBSERVER;
+        // Who was elected and has not applied everything yet serves nobody.
+        return isLeader() || isFollower
+                ? new TopicStore.Leadership(status.leader(), status.term(), status.voters())
+                : null;
+    }
+
+    @Override
+    public void onLeadershipGained(int newTerm) {
+        term = newTerm;
+        onLeadershipGained.run();
+    }
+
+    @Override
+    public void onLeadershipLost(int oldTerm) {
+        term = NOT_LEADER;
+    }
+
+    /// What clients ask for.
+    void submit(ByteBuffer command, boolean freeing, Consumer<AppendOutcome> done) {
+        commands.submit(PartitionCommandCodec.LEVEL, command, freeing, done);
+    }
+
+    /// Appends a transaction marker, also when the disk is full.
+    ///
+    /// @param transaction its number, or 0 if it has none
+    void appendMarker(ByteBuffer append, long transaction, Consumer<AppendOutcome> done) {
+        if (transaction == 0) {
+            submit(append, true, done);
+        } else {
+            commands.submit(
+                    FormatLevel.V0_3,
+                    PartitionCommandCodec.checked(append, transaction, SequenceCheck.NONE),
+                    true,
+                    done);
+        }
+    }
+
+    /// A batch of records: copied once, to where the log takes it from.
+    ///
+    /// @param stamped whether its records get the time at which they came
+    void append(
+            long partition,
+            int leaderEpoch,
+            ByteBuffer batch,
+            boolean logAppendTime,
+            @Nullable Checks checks,
+            Consumer<AppendOutcome> done) {
+        long status = group.timeMs();
+        if (batch.remaining() > BatchRules.MAX_SMALL_BYTES) {
+            appendLarge(partition, leaderEpoch, batch, logAppendTime, checks, done);
+            return;
+        }
+        commands.submit(
+                checks == null ? PartitionCommandCodec.LEVEL : FormatLevel.V0_3,
+                PartitionCommandCodec.APPEND_BYTES + batch.remaining(),
+                to -> {
+                    PartitionCommandCodec.append(to, partition, leaderEpoch, TransactionEnd.NONE, batch);
+                    if (checks != null) {
+                        PartitionCommandCodec.checked(to, checks.transaction(), checks.sequence());
+                    }
+                    if (logAppendTime) {
+                        BatchRules.setLogAppendTime(to.position(PartitionCommandCodec.APPEND_BYTES), status);
+                    }
+                },
+                done);
+    }
+
+    private void appendLarge(
+            long partition,
+            int leaderEpoch,
+            ByteBuffer batch,
+            boolean logAppendTime,
+            @Nullable Checks checks,
+            Consumer<AppendOutcome> done) {
+        if (!group.acceptsLargeCommands()) {
+            done.accept(
+                    new Rejected(
+                            Reason.TOO_LARGE,
+                            "a batch of %d bytes, allowed until 'mainstay cluster finalize' ends the upgrade: %d"
+                                    .formatted(batch.remaining(), BatchRules.MAX_SMALL_BYTES)));
+            return;
+        }
+        long status = group.timeMs();
+        ByteBuffer header = PartitionCommandCodec.headerOf(batch);
+        if (logAppendTime) {
+            BatchRules.setLogAppendTime(header, status);
+        }
+        ByteBuffer commandHeader =
+                PartitionCommandCodec.append(partition, leaderEpoch, TransactionEnd.NONE, header);
+        if (checks != null) {
+            PartitionCommandCodec.checked(commandHeader, checks.transaction(), checks.sequence());
+        }
+        commands.submitWithPayload(
+                FormatLevel.V0_3,
+                commandHeader,
+                batch.remaining(),
+                () -> {
+                    ByteBuffer copy =
+                            ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+                    if (logAppendTime) {
+                        BatchRules.setLogAppendTime(copy, status);
+                    }
+                    return copy;
+                },
+                done);
+    }
+
+    /// As [#propose], for a batch above [BatchRules#MAX_SMALL_BYTES], which is not copied.
+    void proposeLarge(ByteBuffer commandHeader, ByteBuffer batch, Consumer<AppendOutcome> done) {
+        commands.proposeWithPayload(PartitionCommandCodec.LEVEL, commandHeader, batch, done);
+    }
+
+    /// What this node decides by itself, because it leads.
+    void proposeFreeing(ByteBuffer command, Consumer<AppendOutcome> done) {
+        commands.proposeFreeing(PartitionCommandCodec.LEVEL, command, done);
+    }
+
+    /// What this node writes by itself, because it leads.
+    void propose(ByteBuffer command, Consumer<AppendOutcome> done) {
+        commands.propose(PartitionCommandCodec.LEVEL, command, done);
+    }
+
+    private static final class FailureMapper implements FailureReplyFactory<AppendOutcome> {
+
+        @Override
+        public AppendOutcome rejected(ProposalOutcome.Rejected rejected) {
+            return new Rejected(
+                    rejected.reason() == ProposalOutcome.Reason.NOT_LEADER ? Reason.NOT_LEADER : Reason.BUSY,
+                    rejected.message());
+        }
+
+        @Override
+        public AppendOutcome unknown(String message) {
+            return new Unknown(message);
+        }
+    }
+}

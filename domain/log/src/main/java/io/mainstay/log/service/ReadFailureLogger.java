@@ -1,0 +1,38 @@
+package io.mainstay.log.service;
+
+import io.mainstay.log.api.TopicView;
+import io.mainstay.platform.Clock;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/// Logs that a partition cannot be read, once a minute at most: its consumers try again and again. Thread-safe.
+final class ReadFailureLogger {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReadFailureLogger.class);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Clock clock;
+
+    /// By partition: when it was logged.
+    private final Map<Long, Long> lastLoggedNanos = new HashMap<>();
+
+    ReadFailureLogger(Clock clock) {
+        this.clock = clock;
+    }
+
+    void onFailure(TopicView topic, int partition, Exception cause) {
+        long now = clock.nanoTime();
+        synchronized (lastLoggedNanos) {
+            lastLoggedNanos.values().removeIf(at -> now - at >= LOG_INTERVAL_NANOS);
+            if (lastLoggedNanos.putIfAbsent(topic.partitionId(partition), now) != null) {
+                return;
+            }
+        }
+        LOG.error("partition {} of topic {} cannot be read", partition, topic.name(), cause);
+    }
+}

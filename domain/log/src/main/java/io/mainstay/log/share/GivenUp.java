@@ -1,4 +1,0 @@
-package io.mainstay.log.share;
-
-/// Offsets from `first` to `last` whose records count for nobody who reads committed records.
-public record GivenUp(long first, long last) {}

@@ -1,0 +1,285 @@
+package io.mainstay.log.share;
+
+import io.mainstay.log.api.GroupSetting;
+import io.mainstay.log.api.ShareGroupDelivery.AcquiredRange;
+import io.mainstay.log.api.ShareGroupDelivery.AckType;
+import io.mainstay.log.api.ShareGroupDelivery.AckBatch;
+import io.mainstay.log.api.ShareProgress;
+import io.mainstay.log.api.ShareProgress.DeliveryState;
+import io.mainstay.log.api.ShareProgress.Range;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Who has which records of a partition, for one share group.
+///
+/// ```
+///          start                        next
+/// settled │ free, taken or settled │ never given
+/// ```
+/// A record that no member gets any more is settled, or dead where the group keeps dead letters: then it is settled once it is among them.
+///
+/// Times are monotonic, in milliseconds. Not thread-safe.
+public final class SharePartitionState {
+
+    /// Records between `start` and `next`: Kafka's default.
+    private static final int MAX_IN_FLIGHT = 2_000;
+
+    private final int epoch;
+    private final TreeMap<Long, InFlightRecord> inFlight = new TreeMap<>();
+    private long start;
+    private long next;
+    private int lockMs;
+    private int deliveryLimit;
+    private boolean hasDeadLetterTopic;
+
+    private final class InFlightRecord {
+        private int deliveryCount;
+        private DeliveryState state = DeliveryState.AVAILABLE;
+        private @Nullable String member;
+        private long lockExpiryMs;
+
+        boolean isAvailable() {
+            return state == DeliveryState.AVAILABLE && member == null;
+        }
+
+        boolean isDead() {
+            return state == DeliveryState.REJECTED || state == DeliveryState.EXHAUSTED;
+        }
+
+        void release() {
+            member = null;
+            if (deliveryCount >= deliveryLimit) {
+                archive(DeliveryState.EXHAUSTED);
+            }
+        }
+
+        void archive(DeliveryState cause) {
+            member = null;
+            state = hasDeadLetterTopic ? cause : DeliveryState.SETTLED;
+        }
+    }
+
+    /// @param progress with a known start
+    public SharePartitionState(ShareProgress progress) {
+        configure(
+                Integer.parseInt(GroupSetting.SHARE_LOCK_MS.defaultValue()),
+                Integer.parseInt(GroupSetting.SHARE_DELIVERY_LIMIT.defaultValue()),
+                false);
+        this.epoch = progress.epoch();
+        this.start = progress.start();
+        this.next = start;
+        for (Range range : progress.ranges()) {
+            for (long offset = range.first(); offset <= range.last(); offset++) {
+                InFlightRecord inFlightRecord = new InFlightRecord();
+                inFlightRecord.deliveryCount = range.deliveryCount();
+                inFlightRecord.state = range.state();
+                inFlight.put(offset, inFlightRecord);
+            }
+            next = Math.max(next, range.last() + 1);
+        }
+    }
+
+    /// What holds for records that are given or returned from now on.
+    ///
+    /// @param forMs how long a member has a record
+    /// @param most how often a record is given
+    /// @param dead whether there are dead letters
+    public SharePartitionState configure(int lockDurationMs, int max, boolean dead) {
+        lockMs = lockDurationMs;
+        deliveryLimit = max;
+        hasDeadLetterTopic = dead;
+        return this;
+    }
+
+    /// Where to read; -1: too much is on its way.
+    ///
+    /// @param oldest offset that the partition has: older records are gone
+    public long nextFetchOffset(long logStartOffset) {
+        if (logStartOffset > start) {
+            inFlight.headMap(logStartOffset).clear();
+            start = logStartOffset;
+            next = Math.max(next, logStartOffset);
+            advanceStart();
+        }
+        for (Map.Entry<Long, InFlightRecord> inFlightRecord : inFlight.entrySet()) {
+            if (inFlightRecord.getValue().isAvailable()) {
+                return inFlightRecord.getKey();
+            }
+        }
+        return inFlight.size() < MAX_IN_FLIGHT ? next : -1;
+    }
+
+    /// Gives a member what is free from `from` up to `to`, which is behind the last one.
+    ///
+    /// @param givenUp what lies there and is given to nobody, in the order of offsets
+    public List<AcquiredRange> acquire(
+            String member, long from, long to, List<AbortedRange> aborted, int max, long nowMs) {
+        List<AcquiredRange> acquired = new ArrayList<>();
+        int left = max;
+        int at = 0;
+        for (long offset = Math.max(from, start); offset < to && left > 0; offset++) {
+            while (at < aborted.size() && aborted.get(at).last() < offset) {
+                at++;
+            }
+            boolean isVisible = at == aborted.size() || offset < aborted.get(at).first();
+            if (!isVisible && inFlight.isEmpty() && offset == next) {
+                next = offset + 1;
+                start = next;
+                continue;
+            }
+            InFlightRecord inFlightRecord = inFlight.get(offset);
+            if (inFlightRecord == null) {
+                if (offset < next) {
+                    continue;
+                }
+                if (inFlight.size() >= MAX_IN_FLIGHT) {
+                    break;
+                }
+                inFlightRecord = new InFlightRecord();
+                inFlight.put(offset, inFlightRecord);
+                next = offset + 1;
+            }
+            if (!isVisible && inFlightRecord.isAvailable()) {
+                inFlightRecord.state = DeliveryState.SETTLED;
+            } else if (inFlightRecord.isAvailable()) {
+                inFlightRecord.member = member;
+                inFlightRecord.lockExpiryMs = nowMs + lockMs;
+                inFlightRecord.deliveryCount++;
+                left--;
+                addToRanges(acquired, offset, inFlightRecord.deliveryCount);
+            }
+        }
+        advanceStart();
+        return acquired;
+    }
+
+    private static void addToRanges(List<AcquiredRange> acquired, long offset, int deliveryCount) {
+        AcquiredRange last = acquired.isEmpty() ? null : acquired.getLast();
+        if (last != null && last.last() == offset - 1 && last.deliveryCount() == deliveryCount) {
+            acquired.set(acquired.size() - 1, new AcquiredRange(last.first(), offset, deliveryCount));
+        } else {
+            acquired.add(new AcquiredRange(offset, offset, deliveryCount));
+        }
+    }
+
+    /// @return false if the member does not have all of them: nothing happens then
+    public boolean acknowledge(String member, List<AckBatch> acks, long nowMs) {
+        for (AckBatch range : acks) {
+            long count = range.last() - range.first() + 1;
+            int typeCount = range.types().size();
+            if (count < 1 || count > MAX_IN_FLIGHT || (typeCount != 1 && typeCount != count)) {
+                return false;
+            }
+            for (long offset = range.first(); offset <= range.last(); offset++) {
+                InFlightRecord inFlightRecord = inFlight.get(offset);
+                if (offset >= start && (inFlightRecord == null || !member.equals(inFlightRecord.member))) {
+                    return false;
+                }
+            }
+        }
+        for (AckBatch range : acks) {
+            for (long offset = range.first(); offset <= range.last(); offset++) {
+                InFlightRecord inFlightRecord = inFlight.get(offset);
+                int at = range.types().size() == 1 ? 0 : (int) (offset - range.first());
+                if (inFlightRecord != null) {
+                    acknowledge(inFlightRecord, range.types().get(at), nowMs);
+                }
+            }
+        }
+        advanceStart();
+        return true;
+    }
+
+    private void acknowledge(InFlightRecord inFlightRecord, AckType type, long nowMs) {
+        switch (type) {
+            case GAP, ACCEPT -> {
+                inFlightRecord.state = DeliveryState.SETTLED;
+                inFlightRecord.member = null;
+            }
+            case REJECT -> inFlightRecord.archive(DeliveryState.REJECTED);
+            case RELEASE -> inFlightRecord.release();
+            case RENEW -> inFlightRecord.lockExpiryMs = nowMs + lockMs;
+        }
+    }
+
+    private void advanceStart() {
+        while (!inFlight.isEmpty() && inFlight.firstEntry().getValue().state == DeliveryState.SETTLED) {
+            start = inFlight.pollFirstEntry().getKey() + 1;
+        }
+    }
+
+    /// @return whether it had any
+    public boolean release(String member) {
+        return releaseIf(inFlightRecord -> member.equals(inFlightRecord.member));
+    }
+
+    /// Takes back what members have for too long.
+    ///
+    /// @return whether there was any
+    public boolean expire(long nowMs) {
+        return releaseIf(inFlightRecord -> inFlightRecord.member != null && inFlightRecord.lockExpiryMs - nowMs <= 0);
+    }
+
+    private boolean releaseIf(java.util.function.Predicate<InFlightRecord> filter) {
+        boolean any = false;
+        for (InFlightRecord inFlightRecord : inFlight.values()) {
+            if (filter.test(inFlightRecord)) {
+                inFlightRecord.release();
+                any = true;
+            }
+        }
+        advanceStart();
+        return any;
+    }
+
+    /// Records that are to go to the dead letters, the oldest ones first.
+    public List<DeadRecord> deadRecords(int max) {
+        List<DeadRecord> dead = new ArrayList<>();
+        for (Map.Entry<Long, InFlightRecord> entry : inFlight.entrySet()) {
+            InFlightRecord inFlightRecord = entry.getValue();
+            if (dead.size() == max) {
+                break;
+            }
+            if (inFlightRecord.isDead()) {
+                dead.add(new DeadRecord(entry.getKey(), inFlightRecord.deliveryCount, inFlightRecord.state == DeliveryState.REJECTED));
+            }
+        }
+        return dead;
+    }
+
+    /// These are among the dead letters.
+    public void onDeadLettered(List<DeadRecord> dead) {
+        for (DeadRecord each : dead) {
+            InFlightRecord inFlightRecord = inFlight.get(each.offset());
+            if (inFlightRecord != null && inFlightRecord.isDead()) {
+                inFlightRecord.state = DeliveryState.SETTLED;
+            }
+        }
+        advanceStart();
+    }
+
+    /// As the log keeps it: what members have is free there.
+    public ShareProgress progress() {
+        List<Range> ranges = new ArrayList<>();
+        inFlight.forEach(
+                (offset, inFlightRecord) -> {
+                    Range last = ranges.isEmpty() ? null : ranges.getLast();
+                    if (last != null
+                            && last.last() == offset - 1
+                            && last.state() == inFlightRecord.state
+                            && last.deliveryCount() == inFlightRecord.deliveryCount) {
+                        ranges.set(
+                                ranges.size() - 1,
+                                new Range(last.first(), offset, inFlightRecord.state, inFlightRecord.deliveryCount));
+                    } else {
+                        ranges.add(new Range(offset, offset, inFlightRecord.state, inFlightRecord.deliveryCount));
+                    }
+                });
+        return new ShareProgress(epoch, start, ranges);
+    }
+}

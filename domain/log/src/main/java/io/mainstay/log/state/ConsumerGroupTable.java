@@ -1,0 +1,129 @@
+package io.mainstay.log.state;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.log.command.ConsumerGroupCommand;
+import io.mainstay.log.command.ConsumerGroupCommand.Entry;
+import io.mainstay.log.command.PartitionCommand.TransactionEnd;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+
+/// One partition of consumer groups: of each key the newest value, and what open transactions wrote, which counts when they are committed.
+///
+/// A value counts by its number, and not by when its transaction ended: the highest wins. Loading what [#records] gives is the same as loading everything that
+/// was ever written.
+final class ConsumerGroupTable {
+
+    private final TreeMap<byte[], ConsumerGroupRecord> latest = new TreeMap<>(Arrays::compareUnsigned);
+    private final TreeMap<Long, List<ConsumerGroupRecord>> pendingByProducer = new TreeMap<>();
+    private long end;
+
+    long end() {
+        return end;
+    }
+
+    /// @return false: a record before these is missing
+    boolean add(ConsumerGroupCommand command) {
+        if (command.base() != end) {
+            return false;
+        }
+        if (command.end() != TransactionEnd.NONE) {
+            List<ConsumerGroupRecord> transactionRecords = pendingByProducer.remove(command.producerId());
+            if (transactionRecords != null && command.end() == TransactionEnd.COMMIT) {
+                transactionRecords.forEach(this::put);
+            }
+            end++;
+            return true;
+        }
+        for (Entry entry : command.entries()) {
+            ConsumerGroupRecord record =
+                    new ConsumerGroupRecord(
+                            end++,
+                            command.producerId(),
+                            command.producerEpoch(),
+                            entry.key(),
+                            entry.value());
+            if (record.producerId() >= 0) {
+                pendingByProducer.computeIfAbsent(record.producerId(), id -> new ArrayList<>()).add(record);
+            } else {
+                put(record);
+                if (entry.value() == null && command.deletesPending()) {
+                    pendingByProducer.values()
+                            .forEach(
+                                    pending ->
+                                            pending.removeIf(
+                                                    other -> Arrays.equals(other.key(), entry.key())));
+                }
+            }
+        }
+        return true;
+    }
+
+    private void put(ConsumerGroupRecord record) {
+        ConsumerGroupRecord before = latest.get(record.key());
+        if (before != null && before.number() > record.number()) {
+            return;
+        }
+        if (record.value() == null) {
+            latest.remove(record.key());
+        } else {
+            latest.put(record.key(), record.committed());
+        }
+    }
+
+    /// All that counts or may still count, in the order of numbers.
+    List<ConsumerGroupRecord> records() {
+        List<ConsumerGroupRecord> all = new ArrayList<>(latest.values());
+        pendingByProducer.values().forEach(all::addAll);
+        all.sort(Comparator.comparingLong(ConsumerGroupRecord::number));
+        return all;
+    }
+
+    void write(FieldWriter out) {
+        out.number(end).number(latest.size());
+        latest.values().forEach(record -> write(record, out));
+        out.number(pendingByProducer.size());
+        pendingByProducer.forEach(
+                (producer, records) -> {
+                    out.number(producer).number(records.size());
+                    records.forEach(record -> write(record, out));
+                });
+    }
+
+    private static void write(ConsumerGroupRecord record, FieldWriter out) {
+        out.number(record.number()).number(record.producerEpoch());
+        out.bytes(record.key()).bytesOrNull(record.value());
+    }
+
+    static ConsumerGroupTable read(FieldReader in) {
+        ConsumerGroupTable table = new ConsumerGroupTable();
+        table.end = in.number();
+        for (int left = in.count(4); left > 0; left--) {
+            ConsumerGroupRecord record = read(-1, in);
+            table.latest.put(record.key(), record);
+        }
+        for (int producers = in.count(2); producers > 0; producers--) {
+            long producer = in.number();
+            List<ConsumerGroupRecord> records = new ArrayList<>();
+            for (int left = in.count(4); left > 0; left--) {
+                records.add(read(producer, in));
+            }
+            table.pendingByProducer.put(producer, records);
+        }
+        return table;
+    }
+
+    private static ConsumerGroupRecord read(long producer, FieldReader in) {
+        long number = in.number();
+        short epoch = (short) in.number();
+        byte[] key = in.bytes();
+        byte @Nullable [] value = in.bytesOrNull();
+        return new ConsumerGroupRecord(number, producer, epoch, key, value);
+    }
+}

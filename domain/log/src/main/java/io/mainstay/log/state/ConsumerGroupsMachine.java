@@ -1,0 +1,94 @@
+package io.mainstay.log.state;
+
+import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.log.command.ConsumerGroupCommand;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/// Consumer groups and how far they have read, in a raft group: what must outlive its leader. What the values mean, and who is a member of what, is the business
+/// of the coordinator on the leader, which reads this table when it begins.
+public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCommand, Boolean> {
+
+    private static final int SNAPSHOT_VERSION = 1;
+
+    private final TreeMap<Integer, ConsumerGroupTable> tables = new TreeMap<>();
+
+    /// The number of the next record of a partition. Apply thread only.
+    public long end(int partition) {
+        ConsumerGroupTable table = tables.get(partition);
+        return table == null ? 0 : table.end();
+    }
+
+    /// What a coordinator has to know to go on. Apply thread only.
+    public TableContents load(int partition) {
+        ConsumerGroupTable table = tables.get(partition);
+        return table == null ? new TableContents(0, List.of()) : new TableContents(table.end(), table.records());
+    }
+
+    /// @param end number of the next record
+    /// @param records in the order of their numbers; those that no longer count are left out
+    public record TableContents(long end, List<ConsumerGroupRecord> records) {}
+
+    @Override
+    public MachineId id() {
+        return MachineId.CONSUMERS;
+    }
+
+    @Override
+    public ConsumerGroupCommand decode(int version, ByteBuffer command) {
+        return ConsumerGroupCommand.decode(version, command);
+    }
+
+    /// Answers whether the records were taken, see [ConsumerCommand#base].
+    @Override
+    public Applied<Boolean> apply(long offset, long timeMs, ConsumerGroupCommand command) {
+        ConsumerGroupTable table =
+                tables.computeIfAbsent(command.partition(), partition -> new ConsumerGroupTable());
+        return Applied.of(table.add(command));
+    }
+
+    @Override
+    public void publish(long appliedOffset) {
+        // Only the apply thread reads the tables.
+    }
+
+    @Override
+    public void snapshot(SnapshotSink sink) {
+        for (Map.Entry<Integer, ConsumerGroupTable> entry : tables.entrySet()) {
+            FieldWriter out = new FieldWriter(4096);
+            out.number(entry.getKey());
+            entry.getValue().write(out);
+            sink.write(out.finish());
+        }
+    }
+
+    @Override
+    public void restore(int version, ByteBuffer section) {
+        Check.that(version == SNAPSHOT_VERSION, "a snapshot of consumers, version %d", version);
+        tables.clear();
+        FieldReader in = new FieldReader(section);
+        while (in.hasMore()) {
+            tables.put((int) in.number(), ConsumerGroupTable.read(in));
+        }
+    }
+
+    @Override
+    public int snapshotVersion() {
+        return SNAPSHOT_VERSION;
+    }
+
+    @Override
+    public long digest() {
+        CRC32C crc = new CRC32C();
+        snapshot(bytes -> crc.update(bytes));
+        return crc.getValue();
+    }
+}
