@@ -9,15 +9,15 @@ import java.util.List;
 /// The package-private formats of coordination, for the golden-byte tests.
 public final class CoordinationFormats {
 
-    public static final RpcMethod<List<Long>, HeardSessions> HEARTBEATS = HeardSessions.question(1);
+    public static final RpcMethod<List<Long>, SessionHeartbeatResponse> HEARTBEATS = SessionHeartbeatResponse.rpcType(1);
 
     public static final List<Format<?>> ALL =
             List.of(
                     Format.of(
                             "stored/cache-entry",
                             CacheEntry.class,
-                            entry -> ByteBuffer.wrap(entry.bytes()),
-                            bytes -> CacheEntry.of(bytes.array())));
+                            entry -> ByteBuffer.wrap(entry.encode()),
+                            bytes -> CacheEntry.decode(bytes.array())));
 
     private CoordinationFormats() {}
 }

@@ -47,7 +47,7 @@ final class ProbeHead implements HeadFactory {
     }
 
     @Override
-    public boolean yields() {
+    public boolean toleratesPortConflict() {
         return true;
     }
 
@@ -96,13 +96,13 @@ final class ProbeHead implements HeadFactory {
         }
 
         @Override
-        public void addTo(ChannelPipeline to) {
+        public void addHandlers(ChannelPipeline to) {
             pipeline = to;
             to.addLast(this);
         }
 
         @Override
-        public void goodbye() {
+        public void onShutdown() {
             pipeline.close();
         }
 

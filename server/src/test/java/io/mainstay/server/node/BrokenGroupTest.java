@@ -3,13 +3,13 @@ package io.mainstay.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.coordination.api.Change;
-import io.mainstay.coordination.api.ChangeResult;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CreateMode;
-import io.mainstay.coordination.api.Trees;
+import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.coordination.api.WriteOutcome;
-import io.mainstay.coordination.tree.AccessList;
+import io.mainstay.coordination.tree.ZnodeAcl;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
@@ -41,16 +41,16 @@ class BrokenGroupTest {
     @TempDir Path directory;
 
     private static Coordination tree(Core core, int number) {
-        return Objects.requireNonNull(core.services().get(Trees.class).tree(number));
+        return Objects.requireNonNull(core.services().get(CoordinationTrees.class).tree(number));
     }
 
     private static boolean creates(Core core, int tree, String path, int bytes) throws Exception {
         CompletableFuture<WriteOutcome> outcome = new CompletableFuture<>();
-        Change create =
-                new Change.Create(
-                        path, new byte[bytes], AccessList.OPEN.entries(), CreateMode.PERSISTENT, 0);
+        ZnodeChange create =
+                new ZnodeChange.Create(
+                        path, new byte[bytes], ZnodeAcl.OPEN.entries(), CreateMode.PERSISTENT, 0);
         tree(core, tree).write(0, 0, List.of(), List.of(create), outcome::complete);
-        return outcome.get().results().getFirst() instanceof ChangeResult.Created;
+        return outcome.get().results().getFirst() instanceof ZnodeChangeResult.Created;
     }
 
     /// Commits a command of a kind that the machine does not have.

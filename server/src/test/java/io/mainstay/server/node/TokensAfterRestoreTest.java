@@ -44,11 +44,11 @@ class TokensAfterRestoreTest {
 
     private static Issued issue(Core core, String lock) throws Exception {
         Coordination tree = core.services().get(Coordination.class);
-        SessionOutcome opened = call(done -> tree.open(3_600_000, done));
+        SessionOutcome opened = call(done -> tree.openSession(3_600_000, done));
         SessionOutcome.Open session = (SessionOutcome.Open) opened;
         LockRequest request = new LockRequest(session.session(), lock, "holder", 1, 1, "");
         LockOutcome granted = call(done -> tree.locks().acquire(request, 0, done));
-        IdSpan span = call(done -> tree.ids().span(60_000, done));
+        IdSpan span = call(done -> tree.ids().reserveSpan(60_000, done));
         return new Issued(session, ((LockOutcome.Granted) granted).token(), span);
     }
 
@@ -94,7 +94,7 @@ class TokensAfterRestoreTest {
                 Coordination tree = restored.services().get(Coordination.class);
                 SessionOutcome.Open old = inBackup.session();
                 SessionOutcome attached =
-                        call(done -> tree.attach(old.session(), old.password(), 10_000, done));
+                        call(done -> tree.attachSession(old.session(), old.password(), 10_000, done));
                 assertThat(attached).isInstanceOf(SessionOutcome.Expired.class);
                 Issued now = issue(restored, "held");
                 assertAbove(now, last);

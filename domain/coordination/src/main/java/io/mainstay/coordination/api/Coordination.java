@@ -1,8 +1,8 @@
 package io.mainstay.coordination.api;
 
-import io.mainstay.coordination.tree.Identity;
+import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.ZnodeTree;
-import io.mainstay.coordination.watch.Watches;
+import io.mainstay.coordination.watch.WatchManager;
 
 import java.util.Collection;
 import java.util.List;
@@ -19,31 +19,31 @@ public interface Coordination {
     ZnodeTree tree();
 
     /// For reads that want to be told of what comes after them.
-    Watches watches();
+    WatchManager watches();
 
     /// Begins a session.
     ///
     /// @param timeoutMs wanted; what it gets is within [CoordinationLimits]
-    void open(int timeoutMs, Consumer<SessionOutcome> done);
+    void openSession(int timeoutMs, Consumer<SessionOutcome> done);
 
     /// Takes a session over to another connection.
-    void attach(long session, byte[] password, int timeoutMs, Consumer<SessionOutcome> done);
+    void attachSession(long session, byte[] password, int timeoutMs, Consumer<SessionOutcome> done);
 
     /// Ends a session and deletes its ephemeral znodes.
-    void close(long session, int generation, Consumer<WriteOutcome> done);
+    void closeSession(long session, int generation, Consumer<WriteOutcome> done);
 
     /// The same for who has no connection: whoever had the session last.
-    void end(long session, Consumer<WriteOutcome> done);
+    void terminateSession(long session, Consumer<WriteOutcome> done);
 
     /// Whether a session was opened with that password and has not ended. For those who come back without a connection of their own.
-    boolean proves(long session, byte[] password);
+    boolean isSessionValid(long session, byte[] password);
 
     /// Notes a sign of life of a session.
-    void heard(long session);
+    void touchSession(long session);
 
     /// The same, with a promise: once `done` gets `true`, the session lives for its whole time from this call on, whichever node fails. `false`: it has ended, or
     /// this node cannot know that it has not.
-    void beat(long session, Consumer<Boolean> done);
+    void heartbeat(long session, Consumer<Boolean> done);
 
     /// Makes all changes or none.
     ///
@@ -53,8 +53,8 @@ public interface Coordination {
     void write(
             long session,
             int generation,
-            List<Identity> who,
-            List<Change> changes,
+            List<AclIdentity> identities,
+            List<ZnodeChange> changes,
             Consumer<WriteOutcome> done);
 
     /// Stores znodes of another ZooKeeper with their stats, all or none, and raises the zxid above
@@ -69,7 +69,7 @@ public interface Coordination {
     /// Waits until this node shows everything that anybody was told before this call.
     ///
     /// @param failed with the reason, if that cannot be known now
-    void sync(Runnable ready, Consumer<String> failed);
+    void sync(Runnable onReady, Consumer<String> onFailure);
 
     /// Paths that end with a session, in order.
     void ephemerals(long session, Consumer<List<String>> done);
@@ -94,7 +94,7 @@ public interface Coordination {
 
     enum Mode {
         /// There is no other node with a vote.
-        ALONE,
+        STANDALONE,
         LEADER,
         FOLLOWER
     }
@@ -105,14 +105,14 @@ public interface Coordination {
     /// it may wait for the disk some hundred microseconds. That costs much less than to wake others for each change.
     ///
     /// @param endOfTurn runs a task on the calling thread, after its present turn
-    void changesInTurns(Executor endOfTurn);
+    void batchWritesPerIteration(Executor endOfIteration);
 
     /// Locks whose holders are sessions of this tree.
-    Locks locks();
+    DistributedLocks locks();
 
-    Ids ids();
+    IdAllocator ids();
 
-    Filters filters();
+    BloomFilters filters();
 
-    Caches caches();
+    SharedCaches caches();
 }

@@ -11,7 +11,7 @@ public record CoordinationLimits(
         int minSessionMs, int maxSessionMs, int requestBytes, int sessions, int containerSweepMs) {
 
     /// ZooKeeper's, with its tick of 2 s and its `jute.maxbuffer`.
-    public static final CoordinationLimits USUAL =
+    public static final CoordinationLimits DEFAULT =
             new CoordinationLimits(4_000, 40_000, 0xfffff, 100_000, 60_000);
 
     public CoordinationLimits {
@@ -22,7 +22,7 @@ public record CoordinationLimits(
     }
 
     /// What a client gets that wants `timeoutMs`.
-    public int sessionMs(int timeoutMs) {
+    public int negotiateTimeoutMs(int timeoutMs) {
         return Math.clamp(timeoutMs, minSessionMs, maxSessionMs);
     }
 }

@@ -17,10 +17,10 @@ public record IdSpan(int worker, long fromMs, long untilMs) {
     public static final int WORKERS = 1 << 10;
 
     /// In one millisecond.
-    public static final int NUMBERS = 1 << 12;
+    public static final int SEQUENCES_PER_MS = 1 << 12;
 
     /// @param at which of the ids of this worker: the millisecond times [#NUMBERS], and the number
-    public long id(long at) {
-        return at / NUMBERS * WORKERS * NUMBERS + (long) worker * NUMBERS + at % NUMBERS;
+    public long id(long index) {
+        return index / SEQUENCES_PER_MS * WORKERS * SEQUENCES_PER_MS + (long) worker * SEQUENCES_PER_MS + index % SEQUENCES_PER_MS;
     }
 }

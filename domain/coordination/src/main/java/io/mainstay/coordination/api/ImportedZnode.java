@@ -13,7 +13,7 @@ import java.util.List;
 public record ImportedZnode(
         String path,
         byte @Nullable [] data,
-        List<Acl> access,
+        List<Acl> acl,
         long owner,
         Znode.Stamps stamps,
         Znode.Versions versions) {}

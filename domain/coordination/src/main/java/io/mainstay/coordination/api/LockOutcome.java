@@ -17,7 +17,7 @@ public sealed interface LockOutcome {
     /// There was nothing to give back: it ended with its session, or never was.
     record NotHeld() implements LockOutcome {}
 
-    record Refused(Reason reason) implements LockOutcome {}
+    record Rejected(Reason reason) implements LockOutcome {}
 
     enum Reason {
         /// The session has ended.

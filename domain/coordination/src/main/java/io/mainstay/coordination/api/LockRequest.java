@@ -15,34 +15,34 @@ package io.mainstay.coordination.api;
 /// @param of permits that the lock has; all who want it at one time must agree
 /// @param data for others to see, for example where the leader listens
 public record LockRequest(
-        long session, String name, String holder, int permits, int of, String data) {
+        long session, String name, String holder, int permits, int totalPermits, String data) {
 
     /// No bound.
     public static final int ALL = Integer.MAX_VALUE;
 
     /// In place of permits: it gets nothing before all have come, and then with them, in one step and with one token. Who comes after them waits until they have gone.
-    public static final int TOGETHER = 0;
+    public static final int BARRIER = 0;
 
     /// Characters of a lock's or a holder's name.
-    public static final int NAME_CHARS = 200;
+    public static final int MAX_NAME_CHARS = 200;
 
     /// Characters of the data.
-    public static final int DATA_CHARS = 4_096;
+    public static final int MAX_DATA_CHARS = 4_096;
 
     /// Whether it can be asked at all.
-    public boolean isGood() {
-        return permits >= TOGETHER
-                && permits <= of
-                && of >= 1
-                && isName(name)
-                && isName(holder)
-                && data.length() <= DATA_CHARS;
+    public boolean isValid() {
+        return permits >= BARRIER
+                && permits <= totalPermits
+                && totalPermits >= 1
+                && isValidName(name)
+                && isValidName(holder)
+                && data.length() <= MAX_DATA_CHARS;
     }
 
     /// Whether a lock, a holder or a counter can be called so.
-    public static boolean isName(String name) {
+    public static boolean isValidName(String name) {
         return !name.isBlank()
-                && name.length() <= NAME_CHARS
+                && name.length() <= MAX_NAME_CHARS
                 && name.chars().noneMatch(Character::isISOControl);
     }
 }

@@ -11,19 +11,19 @@ import java.util.List;
 /// @param waiting in the order in which they will
 /// @param changed token of its last change
 public record LockView(
-        String name, int of, List<Holding> held, List<Holding> waiting, long changed) {
+        String name, int totalPermits, List<Holder> held, List<Holder> waiting, long lastChangeToken) {
 
     /// One who has permits or wants them.
     ///
     /// @param token grows with each time that the lock is given to somebody; 0 for who waits. Whoever guards something by the lock refuses all who come with a token
     ///     below one that it has seen
-    public record Holding(long session, String holder, int permits, long token, String data) {}
+    public record Holder(long session, String holder, int permits, long token, String data) {}
 
     /// `null`: it has none.
-    public @Nullable Holding holding(long session, String holder) {
-        for (Holding one : held) {
-            if (one.session() == session && one.holder().equals(holder)) {
-                return one;
+    public @Nullable Holder findHolder(long session, String holder) {
+        for (Holder candidate : held) {
+            if (candidate.session() == session && candidate.holder().equals(holder)) {
+                return candidate;
             }
         }
         return null;

@@ -12,5 +12,5 @@ public sealed interface SessionOutcome {
     record Expired() implements SessionOutcome {}
 
     /// The node cannot decide it now; another may.
-    record Unavailable(String why) implements SessionOutcome {}
+    record Unavailable(String reason) implements SessionOutcome {}
 }

@@ -1,6 +1,6 @@
 package io.mainstay.coordination.api;
 
-import io.mainstay.coordination.tree.Identity;
+import io.mainstay.coordination.tree.AclIdentity;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,8 +13,8 @@ public interface SessionWriter {
     ///
     /// @param bytes the size of the request
     /// @param later runs once when it is again, if this says no; on any thread, and must not block. The same object counts once
-    boolean hasRoom(int bytes, Runnable later);
+    boolean hasCapacity(int bytes, Runnable onCapacity);
 
     /// See [Coordination#write].
-    void write(List<Identity> who, List<Change> changes, Consumer<WriteOutcome> done);
+    void write(List<AclIdentity> identities, List<ZnodeChange> changes, Consumer<WriteOutcome> done);
 }

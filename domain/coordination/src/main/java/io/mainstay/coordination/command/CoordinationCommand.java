@@ -1,9 +1,9 @@
 package io.mainstay.coordination.command;
 
-import io.mainstay.coordination.api.Change;
+import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.ImportedZnode;
 import io.mainstay.coordination.api.LockRequest;
-import io.mainstay.coordination.tree.Identity;
+import io.mainstay.coordination.tree.AclIdentity;
 
 import java.util.List;
 
@@ -26,7 +26,7 @@ public sealed interface CoordinationCommand {
     ///
     /// @param session 0: an operator, who has none
     /// @param who what the connection proved to be
-    record Write(long session, int generation, List<Identity> who, List<Change> changes)
+    record Write(long session, int generation, List<AclIdentity> identities, List<ZnodeChange> changes)
             implements CoordinationCommand {}
 
     /// Deletes containers and znodes whose time to live has passed, each only if that is still so.
@@ -36,20 +36,20 @@ public sealed interface CoordinationCommand {
     record RaiseZxid(long zxid) implements CoordinationCommand {}
 
     /// @param waits whether it may stand in line
-    record Acquire(LockRequest request, boolean waits) implements CoordinationCommand {}
+    record Acquire(LockRequest request, boolean mayWait) implements CoordinationCommand {}
 
     /// Gives permits of a lock back, or waits no longer.
     record Release(long session, String name, String holder) implements CoordinationCommand {}
 
     /// Waits no longer for a lock. Nothing happens if it was given meanwhile: the same wish may stand in line through another node, whose client knows that it has the lock.
-    record Withdraw(long session, String name, String holder) implements CoordinationCommand {}
+    record CancelWait(long session, String name, String holder) implements CoordinationCommand {}
 
     /// Adds to a counter, unless that would leave it below `least`.
-    record Count(String name, long more, long least) implements CoordinationCommand {
+    record AddToCounter(String name, long delta, long min) implements CoordinationCommand {
 
         /// A counter that may have any value.
-        public Count(String name, long more) {
-            this(name, more, Long.MIN_VALUE);
+        public AddToCounter(String name, long delta) {
+            this(name, delta, Long.MIN_VALUE);
         }
     }
 
@@ -57,7 +57,7 @@ public sealed interface CoordinationCommand {
     ///
     /// @param expected for how many the filter is made if it is not there
     /// @param hashes of the keys, see [io.mainstay.coordination.api.Filters]
-    record Remember(String filter, int expected, long[] hashes) implements CoordinationCommand {}
+    record AddToFilter(String filter, int expected, long[] hashes) implements CoordinationCommand {}
 
     /// Puts znodes of another ZooKeeper into the tree with their stats: all of them, or none.
     ///
@@ -65,5 +65,5 @@ public sealed interface CoordinationCommand {
     /// @param znodes parents before their children
     record Import(long zxid, List<ImportedZnode> znodes) implements CoordinationCommand {}
 
-    record Forget(String filter) implements CoordinationCommand {}
+    record RemoveFilter(String filter) implements CoordinationCommand {}
 }

@@ -4,29 +4,29 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.NumberedEnum;
-import io.mainstay.coordination.api.Change;
-import io.mainstay.coordination.api.Change.CheckVersion;
-import io.mainstay.coordination.api.Change.Create;
-import io.mainstay.coordination.api.Change.Delete;
-import io.mainstay.coordination.api.Change.SetAccess;
-import io.mainstay.coordination.api.Change.SetData;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChange.CheckVersion;
+import io.mainstay.coordination.api.ZnodeChange.Create;
+import io.mainstay.coordination.api.ZnodeChange.Delete;
+import io.mainstay.coordination.api.ZnodeChange.SetAcl;
+import io.mainstay.coordination.api.ZnodeChange.SetData;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.command.CoordinationCommand.Acquire;
 import io.mainstay.coordination.command.CoordinationCommand.AttachSession;
 import io.mainstay.coordination.command.CoordinationCommand.CloseSession;
-import io.mainstay.coordination.command.CoordinationCommand.Count;
-import io.mainstay.coordination.command.CoordinationCommand.Forget;
+import io.mainstay.coordination.command.CoordinationCommand.AddToCounter;
+import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
 import io.mainstay.coordination.command.CoordinationCommand.Import;
 import io.mainstay.coordination.command.CoordinationCommand.OpenSession;
 import io.mainstay.coordination.command.CoordinationCommand.RaiseZxid;
 import io.mainstay.coordination.command.CoordinationCommand.Release;
-import io.mainstay.coordination.command.CoordinationCommand.Remember;
+import io.mainstay.coordination.command.CoordinationCommand.AddToFilter;
 import io.mainstay.coordination.command.CoordinationCommand.Sweep;
-import io.mainstay.coordination.command.CoordinationCommand.Withdraw;
+import io.mainstay.coordination.command.CoordinationCommand.CancelWait;
 import io.mainstay.coordination.command.CoordinationCommand.Write;
-import io.mainstay.coordination.tree.AccessListCodec;
-import io.mainstay.coordination.tree.Identity;
+import io.mainstay.coordination.tree.ZnodeAclCodec;
+import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.kernel.group.FormatLevel;
 
 import java.nio.ByteBuffer;
@@ -44,8 +44,8 @@ public final class CoordinationCommandCodec {
         return switch (command) {
             case OpenSession _, AttachSession _, CloseSession _, Write _, Sweep _, RaiseZxid _ ->
                     LEVEL;
-            case Acquire _, Release _, Withdraw _ -> LEVEL;
-            case Count count when count.least() == Long.MIN_VALUE -> LEVEL;
+            case Acquire _, Release _, CancelWait _ -> LEVEL;
+            case AddToCounter count when count.min() == Long.MIN_VALUE -> LEVEL;
             case Import _ -> FormatLevel.V0_3;
             default -> FormatLevel.TOOLS;
         };
@@ -59,17 +59,17 @@ public final class CoordinationCommandCodec {
     private static final int RAISE = 6;
     private static final int ACQUIRE = 7;
     private static final int RELEASE = 8;
-    private static final int COUNT = 9;
-    private static final int WITHDRAW = 10;
-    private static final int COUNT_ABOVE = 11;
-    private static final int REMEMBER = 12;
-    private static final int FORGET = 13;
+    private static final int ADD_TO_COUNTER = 9;
+    private static final int CANCEL_WAIT = 10;
+    private static final int ADD_TO_COUNTER_WITH_FLOOR = 11;
+    private static final int ADD_TO_FILTER = 12;
+    private static final int REMOVE_FILTER = 13;
     private static final int IMPORT = 14;
 
     private static final int CREATE = 1;
     private static final int DELETE = 2;
     private static final int SET_DATA = 3;
-    private static final int SET_ACCESS = 4;
+    private static final int SET_ACL = 4;
     private static final int CHECK = 5;
 
     private CoordinationCommandCodec() {}
@@ -92,57 +92,57 @@ public final class CoordinationCommandCodec {
                 sweep.paths().forEach(out::text);
             }
             case RaiseZxid raise -> out.number(RAISE).number(raise.zxid());
-            case Acquire(LockRequest wanted, boolean waits) ->
+            case Acquire(LockRequest request, boolean mayWait) ->
                     out.number(ACQUIRE)
-                            .number(wanted.session())
-                            .text(wanted.name())
-                            .text(wanted.holder())
-                            .number(wanted.permits())
-                            .number(wanted.of())
-                            .text(wanted.data())
-                            .flag(waits);
+                            .number(request.session())
+                            .text(request.name())
+                            .text(request.holder())
+                            .number(request.permits())
+                            .number(request.totalPermits())
+                            .text(request.data())
+                            .flag(mayWait);
             case Release release ->
                     out.number(RELEASE)
                             .number(release.session())
                             .text(release.name())
                             .text(release.holder());
-            case Withdraw withdraw ->
-                    out.number(WITHDRAW)
-                            .number(withdraw.session())
-                            .text(withdraw.name())
-                            .text(withdraw.holder());
-            case Count count -> {
-                boolean free = count.least() == Long.MIN_VALUE;
-                out.number(free ? COUNT : COUNT_ABOVE).text(count.name()).number(count.more());
-                if (!free) {
-                    out.number(count.least());
+            case CancelWait cancel ->
+                    out.number(CANCEL_WAIT)
+                            .number(cancel.session())
+                            .text(cancel.name())
+                            .text(cancel.holder());
+            case AddToCounter count -> {
+                boolean unbounded = count.min() == Long.MIN_VALUE;
+                out.number(unbounded ? ADD_TO_COUNTER : ADD_TO_COUNTER_WITH_FLOOR).text(count.name()).number(count.delta());
+                if (!unbounded) {
+                    out.number(count.min());
                 }
             }
-            case Remember remember -> {
-                out.number(REMEMBER).text(remember.filter()).number(remember.expected());
-                out.number(remember.hashes().length);
-                for (long hash : remember.hashes()) {
+            case AddToFilter addition -> {
+                out.number(ADD_TO_FILTER).text(addition.filter()).number(addition.expected());
+                out.number(addition.hashes().length);
+                for (long hash : addition.hashes()) {
                     out.number(hash);
                 }
             }
             case Import batch -> ImportCodec.write(out.number(IMPORT), batch);
-            case Forget forget -> out.number(FORGET).text(forget.filter());
+            case RemoveFilter removal -> out.number(REMOVE_FILTER).text(removal.filter());
         }
         return out.finish();
     }
 
     private static void write(FieldWriter out, Write write) {
-        out.number(write.session()).number(write.generation()).number(write.who().size());
-        write.who().forEach(who -> AccessListCodec.write(out, who));
+        out.number(write.session()).number(write.generation()).number(write.identities().size());
+        write.identities().forEach(identity -> ZnodeAclCodec.write(out, identity));
         out.number(write.changes().size());
         write.changes().forEach(change -> write(out, change));
     }
 
-    private static void write(FieldWriter out, Change change) {
+    private static void write(FieldWriter out, ZnodeChange change) {
         switch (change) {
             case Create create -> {
                 out.number(CREATE).text(create.path()).bytesOrNull(create.data());
-                AccessListCodec.write(out, create.access());
+                ZnodeAclCodec.write(out, create.acl());
                 out.number(create.mode().number()).number(create.ttlMs());
             }
             case Delete delete ->
@@ -152,9 +152,9 @@ public final class CoordinationCommandCodec {
                             .text(set.path())
                             .bytesOrNull(set.data())
                             .number(set.version() + 1L);
-            case SetAccess set -> {
-                out.number(SET_ACCESS).text(set.path());
-                AccessListCodec.write(out, set.access());
+            case SetAcl set -> {
+                out.number(SET_ACL).text(set.path());
+                ZnodeAclCodec.write(out, set.acl());
                 out.number(set.version() + 1L);
             }
             case CheckVersion check ->
@@ -196,7 +196,7 @@ public final class CoordinationCommandCodec {
             }
             case RAISE -> new RaiseZxid(in.number());
             case ACQUIRE -> {
-                LockRequest wanted =
+                LockRequest request =
                         new LockRequest(
                                 in.number(),
                                 in.text(),
@@ -204,23 +204,23 @@ public final class CoordinationCommandCodec {
                                 (int) in.number(),
                                 (int) in.number(),
                                 in.text());
-                yield new Acquire(wanted, in.flag());
+                yield new Acquire(request, in.flag());
             }
             case RELEASE -> new Release(in.number(), in.text(), in.text());
-            case COUNT -> new Count(in.text(), in.number());
-            case WITHDRAW -> new Withdraw(in.number(), in.text(), in.text());
-            case COUNT_ABOVE -> new Count(in.text(), in.number(), in.number());
-            case REMEMBER -> {
+            case ADD_TO_COUNTER -> new AddToCounter(in.text(), in.number());
+            case CANCEL_WAIT -> new CancelWait(in.number(), in.text(), in.text());
+            case ADD_TO_COUNTER_WITH_FLOOR -> new AddToCounter(in.text(), in.number(), in.number());
+            case ADD_TO_FILTER -> {
                 String filter = in.text();
                 int expected = (int) in.number();
                 long[] hashes = new long[in.count(1)];
                 for (int i = 0; i < hashes.length; i++) {
                     hashes[i] = in.number();
                 }
-                yield new Remember(filter, expected, hashes);
+                yield new AddToFilter(filter, expected, hashes);
             }
             case IMPORT -> ImportCodec.read(in);
-            case FORGET -> new Forget(in.text());
+            case REMOVE_FILTER -> new RemoveFilter(in.text());
             default ->
                     throw new Check.InvariantViolation("a command of coordination of kind " + kind);
         };
@@ -229,44 +229,44 @@ public final class CoordinationCommandCodec {
     private static Write readWrite(FieldReader in) {
         long session = in.number();
         int generation = (int) in.number();
-        int identities = in.count(2);
-        List<Identity> who = new ArrayList<>(identities);
-        for (int i = 0; i < identities; i++) {
-            who.add(AccessListCodec.readIdentity(in));
+        int identityCount = in.count(2);
+        List<AclIdentity> identity = new ArrayList<>(identityCount);
+        for (int i = 0; i < identityCount; i++) {
+            identity.add(ZnodeAclCodec.readIdentity(in));
         }
         int count = in.count(2);
-        List<Change> changes = new ArrayList<>(count);
+        List<ZnodeChange> changes = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             changes.add(readChange(in));
         }
-        return new Write(session, generation, who, changes);
+        return new Write(session, generation, identity, changes);
     }
 
-    private static Change readChange(FieldReader in) {
+    private static ZnodeChange readChange(FieldReader in) {
         int kind = (int) in.number();
         String path = in.text();
         return switch (kind) {
             case CREATE -> {
                 byte[] data = in.bytesOrNull();
-                var access = AccessListCodec.read(in);
+                var acl = ZnodeAclCodec.read(in);
                 CreateMode mode = NumberedEnum.of(CreateMode.class, in.number());
-                yield new Create(path, data, access, mode, in.number());
+                yield new Create(path, data, acl, mode, in.number());
             }
-            case DELETE -> new Delete(path, version(in));
+            case DELETE -> new Delete(path, readVersion(in));
             case SET_DATA -> {
                 byte[] data = in.bytesOrNull();
-                yield new SetData(path, data, version(in));
+                yield new SetData(path, data, readVersion(in));
             }
-            case SET_ACCESS -> {
-                var access = AccessListCodec.read(in);
-                yield new SetAccess(path, access, version(in));
+            case SET_ACL -> {
+                var acl = ZnodeAclCodec.read(in);
+                yield new SetAcl(path, acl, readVersion(in));
             }
-            case CHECK -> new CheckVersion(path, version(in));
+            case CHECK -> new CheckVersion(path, readVersion(in));
             default -> throw new Check.InvariantViolation("a change of a znode of kind " + kind);
         };
     }
 
-    private static int version(FieldReader in) {
+    private static int readVersion(FieldReader in) {
         return (int) (in.number() - 1);
     }
 }

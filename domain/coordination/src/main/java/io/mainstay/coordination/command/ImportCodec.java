@@ -4,7 +4,7 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.coordination.api.ImportedZnode;
 import io.mainstay.coordination.command.CoordinationCommand.Import;
-import io.mainstay.coordination.tree.AccessListCodec;
+import io.mainstay.coordination.tree.ZnodeAclCodec;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.Znode;
 
@@ -28,7 +28,7 @@ final class ImportCodec {
         out.number(command.zxid()).number(command.znodes().size());
         for (ImportedZnode znode : command.znodes()) {
             out.text(znode.path()).bytesOrNull(znode.data());
-            AccessListCodec.write(out, znode.access());
+            ZnodeAclCodec.write(out, znode.acl());
             Znode.Stamps stamps = znode.stamps();
             Znode.Versions versions = znode.versions();
             out.number(znode.owner())
@@ -38,7 +38,7 @@ final class ImportCodec {
                     .number(stamps.ctimeMs())
                     .number(stamps.mtimeMs())
                     .number(versions.data())
-                    .number(versions.access())
+                    .number(versions.acl())
                     .number(versions.createdChildren());
         }
     }
@@ -50,14 +50,14 @@ final class ImportCodec {
         for (int i = 0; i < count; i++) {
             String path = in.text();
             byte[] data = in.bytesOrNull();
-            List<Acl> access = AccessListCodec.read(in);
+            List<Acl> acl = ZnodeAclCodec.read(in);
             long owner = in.number();
             Znode.Stamps stamps =
                     new Znode.Stamps(
                             in.number(), in.number(), in.number(), in.number(), in.number());
             Znode.Versions versions =
                     new Znode.Versions((int) in.number(), (int) in.number(), (int) in.number());
-            znodes.add(new ImportedZnode(path, data, access, owner, stamps, versions));
+            znodes.add(new ImportedZnode(path, data, acl, owner, stamps, versions));
         }
         return new Import(zxid, znodes);
     }

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 /// What a key's znode holds: `kind · until · text`.
 ///
 /// @param untilMs Unix time: so long it means something
-record CacheEntry(Kind kind, long untilMs, @Nullable String text) {
+record CacheEntry(Kind kind, long expiresAtMs, @Nullable String value) {
 
     enum Kind implements NumberedEnum {
         /// Nothing is known.
@@ -33,15 +33,15 @@ record CacheEntry(Kind kind, long untilMs, @Nullable String text) {
         }
     }
 
-    static final CacheEntry NOTHING = new CacheEntry(Kind.NONE, 0, null);
+    static final CacheEntry EMPTY = new CacheEntry(Kind.NONE, 0, null);
 
-    byte[] bytes() {
-        String known = text;
-        byte[] utf8 = known == null ? null : known.getBytes(StandardCharsets.UTF_8);
+    byte[] encode() {
+        String current = value;
+        byte[] utf8 = current == null ? null : current.getBytes(StandardCharsets.UTF_8);
         ByteBuffer all =
                 new FieldWriter(20 + (utf8 == null ? 0 : utf8.length))
                         .number(kind.number())
-                        .number(untilMs)
+                        .number(expiresAtMs)
                         .bytesOrNull(utf8)
                         .finish();
         byte[] bytes = new byte[all.remaining()];
@@ -49,15 +49,15 @@ record CacheEntry(Kind kind, long untilMs, @Nullable String text) {
         return bytes;
     }
 
-    static CacheEntry of(byte @Nullable [] bytes) {
+    static CacheEntry decode(byte @Nullable [] bytes) {
         if (bytes == null) {
-            return NOTHING;
+            return EMPTY;
         }
         FieldReader in = new FieldReader(ByteBuffer.wrap(bytes));
         Kind kind = NumberedEnum.of(Kind.class, in.number());
-        long untilMs = in.number();
+        long expiresAtMs = in.number();
         byte[] utf8 = in.bytesOrNull();
         return new CacheEntry(
-                kind, untilMs, utf8 == null ? null : new String(utf8, StandardCharsets.UTF_8));
+                kind, expiresAtMs, utf8 == null ? null : new String(utf8, StandardCharsets.UTF_8));
     }
 }

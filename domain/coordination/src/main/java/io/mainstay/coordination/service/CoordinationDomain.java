@@ -10,11 +10,11 @@ import io.mainstay.common.setting.SettingValues;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.api.LockView;
-import io.mainstay.coordination.api.Locks;
-import io.mainstay.coordination.api.TreeNodes;
-import io.mainstay.coordination.api.TreeNodes.TreeNode;
+import io.mainstay.coordination.api.DistributedLocks;
+import io.mainstay.coordination.api.EnsembleMembers;
+import io.mainstay.coordination.api.EnsembleMembers.EnsembleMember;
 import io.mainstay.coordination.api.TreeQuorums;
-import io.mainstay.coordination.api.Trees;
+import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -53,7 +53,7 @@ public final class CoordinationDomain implements Domain {
     private static final int RESTORE_TIMEOUT_MINUTES = 5;
 
     private final DomainContext context;
-    private final TreeMap<Integer, Tree> trees = new TreeMap<>();
+    private final TreeMap<Integer, TreeRuntime> trees = new TreeMap<>();
     private Threads.@Nullable Handle ticker;
 
     private CoordinationDomain(DomainContext context) {
@@ -85,7 +85,7 @@ public final class CoordinationDomain implements Domain {
     }
 
     private static List<Setting> settings() {
-        CoordinationLimits usual = CoordinationLimits.USUAL;
+        CoordinationLimits usual = CoordinationLimits.DEFAULT;
         return List.of(
                 Setting.number(
                         MIN_SESSION,
@@ -131,35 +131,35 @@ public final class CoordinationDomain implements Domain {
 
     @Override
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
-        if (group.kind() != GroupKind.SERVICES || group.kind().number(group.id()) > Trees.MOST) {
+        if (group.kind() != GroupKind.SERVICES || group.kind().number(group.id()) > CoordinationTrees.MAX_TREES) {
             return List.of();
         }
-        Tree tree = new Tree(group.kind().number(group.id()));
+        TreeRuntime tree = new TreeRuntime(group.kind().number(group.id()));
         trees.put(tree.number, tree);
         return List.of(tree.machine);
     }
 
     @Override
     public void start(RaftGroups groups) {
-        CoordinationLimits own = CoordinationLimits.USUAL;
+        CoordinationLimits defaults = CoordinationLimits.DEFAULT;
         SettingValues values = context.settings();
         CoordinationLimits limits =
                 new CoordinationLimits(
                         values.intValue(MIN_SESSION),
                         values.intValue(MAX_SESSION),
                         values.intValue(MAX_REQUEST),
-                        own.sessions(),
+                        defaults.sessions(),
                         values.intValue(CONTAINER_SWEEP));
-        PeerRpc questions =
+        PeerRpc rpc =
                 context.services()
                         .find(PeerRpc.class)
                         .orElseGet(() -> new PeerRpc(RpcTransport.STANDALONE));
         TreeMemoryLimit memory = new TreeMemoryLimit(maxTreeBytes(), this::treeBytes);
-        for (Tree tree : trees.values()) {
+        for (TreeRuntime tree : trees.values()) {
             tree.start(
                     context.platform(),
                     groups.group(GroupKind.SERVICES.id(tree.number)),
-                    questions,
+                    rpc,
                     limits,
                     memory);
         }
@@ -169,13 +169,13 @@ public final class CoordinationDomain implements Domain {
                         .every(
                                 "mainstay-coordination",
                                 CoordinationService.TICK,
-                                () -> trees.values().forEach(Tree::tick));
-        Coordination usual = Check.present(tree(Trees.USUAL), "no tree");
-        context.services().register(Trees.class, this::tree);
+                                () -> trees.values().forEach(TreeRuntime::tick));
+        Coordination usual = Check.present(tree(CoordinationTrees.DEFAULT_TREE), "no tree");
+        context.services().register(CoordinationTrees.class, this::tree);
         context.services().register(Coordination.class, usual);
-        context.services().register(TreeNodes.class, this::nodes);
+        context.services().register(EnsembleMembers.class, this::nodes);
         context.services().register(TreeQuorums.class, tree -> quorum(groups, tree));
-        context.services().register(FencingTokenValidator.class, (lock, token) -> holds(usual.locks(), lock, token));
+        context.services().register(FencingTokenValidator.class, (lock, token) -> isHeldWithToken(usual.locks(), lock, token));
     }
 
     private long maxTreeBytes() {
@@ -186,7 +186,7 @@ public final class CoordinationDomain implements Domain {
     /// A loop, because each write that grows a tree calls this.
     private long treeBytes() {
         long bytes = 0;
-        for (Tree tree : trees.values()) {
+        for (TreeRuntime tree : trees.values()) {
             bytes += TreeMemoryLimit.bytes(tree.watches.tree());
         }
         return bytes;
@@ -194,7 +194,7 @@ public final class CoordinationDomain implements Domain {
 
     @Override
     public void afterRestore() throws IOException, InterruptedException {
-        for (Tree tree : trees.values()) {
+        for (TreeRuntime tree : trees.values()) {
             String failed =
                     "cannot advance the zxid of tree %d after the restore".formatted(tree.number);
             try {
@@ -216,8 +216,8 @@ public final class CoordinationDomain implements Domain {
         return new TreeQuorums.Quorum(voters.size(), followers, fetching.size() - followers);
     }
 
-    private SortedMap<Integer, TreeNode> nodes() {
-        SortedMap<Integer, TreeNode> nodes = new TreeMap<>();
+    private SortedMap<Integer, EnsembleMember> nodes() {
+        SortedMap<Integer, EnsembleMember> nodes = new TreeMap<>();
         context.services()
                 .find(ClusterManager.class)
                 .ifPresent(
@@ -228,24 +228,24 @@ public final class CoordinationDomain implements Domain {
                                                 (number, member) ->
                                                         nodes.put(
                                                                 number,
-                                                                new TreeNode(
+                                                                new EnsembleMember(
                                                                         member.address(),
                                                                         member.listeners()))));
         return nodes;
     }
 
-    private static boolean holds(Locks locks, String lock, long token) {
+    private static boolean isHeldWithToken(DistributedLocks locks, String lock, long token) {
         LockView view = locks.lock(lock);
         return view != null && view.held().stream().anyMatch(one -> one.token() == token);
     }
 
     private @Nullable Coordination tree(int number) {
-        Tree tree = trees.get(number);
+        TreeRuntime tree = trees.get(number);
         return tree == null ? null : tree.service;
     }
 
-    private long sum(ToLongFunction<Tree> figure) {
-        return trees.values().stream().mapToLong(figure).sum();
+    private long sum(ToLongFunction<TreeRuntime> metric) {
+        return trees.values().stream().mapToLong(metric).sum();
     }
 
     @Override
@@ -271,12 +271,12 @@ public final class CoordinationDomain implements Domain {
 
     @Override
     public Map<String, Object> overview() {
-        Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("znodes", sum(tree -> tree.watches.tree().count()));
-        figures.put("dataBytes", sum(tree -> tree.watches.tree().dataBytes()));
-        figures.put("sessions", sum(tree -> tree.machine.sessions().size()));
-        figures.put("watches", sum(tree -> tree.watches.count()));
-        return figures;
+        Map<String, Object> stats = new LinkedHashMap<>();
+        stats.put("znodes", sum(tree -> tree.watches.tree().count()));
+        stats.put("dataBytes", sum(tree -> tree.watches.tree().dataBytes()));
+        stats.put("sessions", sum(tree -> tree.machine.sessions().size()));
+        stats.put("watches", sum(tree -> tree.watches.count()));
+        return stats;
     }
 
     @Override

@@ -1,16 +1,16 @@
 package io.mainstay.coordination.service;
 
-import io.mainstay.coordination.api.Caches;
-import io.mainstay.coordination.api.Change;
-import io.mainstay.coordination.api.ChangeResult;
+import io.mainstay.coordination.api.SharedCaches;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CoordinationLimits;
-import io.mainstay.coordination.api.Filters;
-import io.mainstay.coordination.api.Ids;
+import io.mainstay.coordination.api.BloomFilters;
+import io.mainstay.coordination.api.IdAllocator;
 import io.mainstay.coordination.api.ImportOutcome;
 import io.mainstay.coordination.api.ImportedZnode;
-import io.mainstay.coordination.api.Locks;
+import io.mainstay.coordination.api.DistributedLocks;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.SessionView;
 import io.mainstay.coordination.api.SessionWriter;
@@ -25,11 +25,11 @@ import io.mainstay.coordination.command.CoordinationCommand.Write;
 import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.tree.Acl;
-import io.mainstay.coordination.tree.Identity;
+import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodePath;
 import io.mainstay.coordination.tree.ZnodeTree;
-import io.mainstay.coordination.watch.Watches;
+import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
@@ -68,21 +68,21 @@ public final class CoordinationService implements Coordination {
     static final Duration TICK = Duration.ofMillis(100);
 
     /// How often znodes that have outlived their time are looked for, in ticks: as often as containers, but once a second at least.
-    private static final int MOST_SWEEP_TICKS = 10;
+    private static final int MAX_SWEEP_TICKS = 10;
 
     private final Platform platform;
     private final CoordinationMachine machine;
-    private final Watches watches;
+    private final WatchManager watches;
     private final RaftGroup group;
     private final CoordinationLimits limits;
     private final TreeMemoryLimit memory;
     private final LargeWriteThrottle largeWrites = new LargeWriteThrottle();
     private final CommandBatcher<Object> commands;
-    private final SessionKeeper keeper;
-    private final LockService locks;
-    private final IdService ids;
-    private final FilterService filters;
-    private final CacheService caches;
+    private final SessionTracker sessionTracker;
+    private final DistributedLockService locks;
+    private final IdAllocatorService ids;
+    private final BloomFilterService filters;
+    private final SharedCacheService caches;
     private final ZnodeSweeper sweeper;
     private final int sweepTicks;
 
@@ -101,9 +101,9 @@ public final class CoordinationService implements Coordination {
     public CoordinationService(
             Platform platform,
             CoordinationMachine machine,
-            Watches watches,
+            WatchManager watches,
             RaftGroup group,
-            PeerRpc questions,
+            PeerRpc rpc,
             int tree,
             CoordinationLimits limits,
             TreeMemoryLimit memory) {
@@ -116,26 +116,26 @@ public final class CoordinationService implements Coordination {
         this.warnedAtNanos = platform.clock().nanoTime() - WARNING_INTERVAL_NANOS;
         this.containersSweptAt = platform.clock().nanoTime();
         this.sweepTicks =
-                Math.clamp(limits.containerSweepMs() / TICK.toMillis(), 1, MOST_SWEEP_TICKS);
+                Math.clamp(limits.containerSweepMs() / TICK.toMillis(), 1, MAX_SWEEP_TICKS);
         this.commands =
                 new CommandBatcher<>(
-                        group, MachineId.COORDINATION, MAX_PENDING_BYTES, Unanswered.REPLIES);
-        this.locks = new LockService(this::submit, machine, platform.clock());
-        this.ids = new IdService(locks, platform.clock(), platform.random());
-        this.filters = new FilterService(this::submit, machine);
-        this.caches = new CacheService(this, platform.clock(), platform.random());
-        this.sweeper = new ZnodeSweeper(machine, group, this::decide);
-        this.keeper =
-                new SessionKeeper(
+                        group, MachineId.COORDINATION, MAX_PENDING_BYTES, ProposalFailure.FACTORY);
+        this.locks = new DistributedLockService(this::submit, machine, platform.clock());
+        this.ids = new IdAllocatorService(locks, platform.clock(), platform.random());
+        this.filters = new BloomFilterService(this::submit, machine);
+        this.caches = new SharedCacheService(this, platform.clock(), platform.random());
+        this.sweeper = new ZnodeSweeper(machine, group, this::proposeAsLeader);
+        this.sessionTracker =
+                new SessionTracker(
                         platform.clock(),
                         machine,
                         group,
-                        questions,
-                        HeardSessions.question(tree),
+                        rpc,
+                        SessionHeartbeatResponse.rpcType(tree),
                         (session, done) ->
-                                decide(
+                                proposeAsLeader(
                                         new CloseSession(session.id(), session.generation()),
-                                        answer -> done.run()));
+                                        reply -> done.run()));
     }
 
     /// Does what time brings. Every [#TICK], on one thread.
@@ -143,15 +143,15 @@ public final class CoordinationService implements Coordination {
         long now = platform.clock().nanoTime();
         locks.tick(now);
         caches.tick();
-        keeper.tick(now);
-        if (!keeper.leads()) {
+        sessionTracker.tick(now);
+        if (!sessionTracker.isLeader()) {
             return;
         }
-        if (++ticks % sweepTicks == 0 && machine.hasPassing() && !sweeper.isRunning()) {
-            boolean containersToo =
+        if (++ticks % sweepTicks == 0 && machine.hasExpirableZnodes() && !sweeper.isRunning()) {
+            boolean includeContainers =
                     now - containersSweptAt >= limits.containerSweepMs() * 1_000_000L;
-            containersSweptAt = containersToo ? now : containersSweptAt;
-            sweeper.start(containersToo);
+            containersSweptAt = includeContainers ? now : containersSweptAt;
+            sweeper.start(includeContainers);
         }
     }
 
@@ -181,7 +181,7 @@ public final class CoordinationService implements Coordination {
                     step,
                     true,
                     outcome -> {
-                        if (outcome instanceof Unanswered) {
+                        if (outcome instanceof ProposalFailure) {
                             applied.complete(false);
                         } else if (left.decrementAndGet() == 0) {
                             applied.complete(true);
@@ -193,51 +193,51 @@ public final class CoordinationService implements Coordination {
 
     /// Makes `/zookeeper/config` read-only, as it is in ZooKeeper, before a client gets a session.
     /// A command does it because the initial tree must stay as it is for old logs to replay.
-    private void protectConfig(boolean freeing) {
+    private void protectConfig(boolean freesSpace) {
         Znode config = tree().find(ZnodePath.CONFIG);
-        if (config != null && config.accessVersion() == 0) {
-            List<Acl> readOnly = List.of(new Acl(Acl.READ, Identity.ANYONE));
-            Change change = new Change.SetAccess(ZnodePath.CONFIG, readOnly, 0);
+        if (config != null && config.aclVersion() == 0) {
+            List<Acl> readOnly = List.of(new Acl(Acl.READ, AclIdentity.ANYONE));
+            ZnodeChange change = new ZnodeChange.SetAcl(ZnodePath.CONFIG, readOnly, 0);
             submit(
-                    new Write(0, 0, List.of(Identity.SUPER), List.of(change)),
-                    freeing,
+                    new Write(0, 0, List.of(AclIdentity.SUPER), List.of(change)),
+                    freesSpace,
                     outcome -> {});
         }
     }
 
     /// Of the leader alone.
-    private void decide(CoordinationCommand command, Consumer<Object> done) {
+    private void proposeAsLeader(CoordinationCommand command, Consumer<Object> done) {
         commands.proposeFreeing(
                 CoordinationCommandCodec.levelOf(command),
                 CoordinationCommandCodec.encode(command),
                 done);
     }
 
-    private void submit(CoordinationCommand command, boolean freeing, Consumer<Object> done) {
+    private void submit(CoordinationCommand command, boolean freesSpace, Consumer<Object> done) {
         commands.submit(
                 CoordinationCommandCodec.levelOf(command),
                 CoordinationCommandCodec.encode(command),
-                freeing,
+                freesSpace,
                 done);
     }
 
     @Override
-    public Locks locks() {
+    public DistributedLocks locks() {
         return locks;
     }
 
     @Override
-    public Ids ids() {
+    public IdAllocator ids() {
         return ids;
     }
 
     @Override
-    public Filters filters() {
+    public BloomFilters filters() {
         return filters;
     }
 
     @Override
-    public Caches caches() {
+    public SharedCaches caches() {
         return caches;
     }
 
@@ -247,12 +247,12 @@ public final class CoordinationService implements Coordination {
     }
 
     @Override
-    public Watches watches() {
+    public WatchManager watches() {
         return watches;
     }
 
     @Override
-    public void open(int timeoutMs, Consumer<SessionOutcome> done) {
+    public void openSession(int timeoutMs, Consumer<SessionOutcome> done) {
         if (machine.sessions().size() >= limits.sessions()) {
             done.accept(
                     new SessionOutcome.Unavailable(
@@ -262,74 +262,74 @@ public final class CoordinationService implements Coordination {
         }
         protectConfig(false);
         submit(
-                new OpenSession(limits.sessionMs(timeoutMs), Secrets.bytes(PASSWORD_BYTES)),
+                new OpenSession(limits.negotiateTimeoutMs(timeoutMs), Secrets.bytes(PASSWORD_BYTES)),
                 false,
-                answer -> done.accept(session(answer)));
+                reply -> done.accept(toSessionOutcome(reply)));
     }
 
     @Override
-    public void attach(
+    public void attachSession(
             long session, byte[] password, int timeoutMs, Consumer<SessionOutcome> done) {
-        heard(session);
+        touchSession(session);
         protectConfig(true);
         submit(
-                new AttachSession(session, password, limits.sessionMs(timeoutMs)),
+                new AttachSession(session, password, limits.negotiateTimeoutMs(timeoutMs)),
                 true,
-                answer -> done.accept(session(answer)));
+                reply -> done.accept(toSessionOutcome(reply)));
     }
 
-    private static SessionOutcome session(Object answer) {
-        return answer instanceof Unanswered none
-                ? new SessionOutcome.Unavailable(none.message())
-                : (SessionOutcome) answer;
-    }
-
-    @Override
-    public void close(long session, int generation, Consumer<WriteOutcome> done) {
-        submit(new CloseSession(session, generation), true, answer -> done.accept(written(answer)));
+    private static SessionOutcome toSessionOutcome(Object reply) {
+        return reply instanceof ProposalFailure failure
+                ? new SessionOutcome.Unavailable(failure.message())
+                : (SessionOutcome) reply;
     }
 
     @Override
-    public void end(long session, Consumer<WriteOutcome> done) {
+    public void closeSession(long session, int generation, Consumer<WriteOutcome> done) {
+        submit(new CloseSession(session, generation), true, reply -> done.accept(toWriteOutcome(reply)));
+    }
+
+    @Override
+    public void terminateSession(long session, Consumer<WriteOutcome> done) {
         SessionView view = machine.session(session);
-        close(session, view == null ? 0 : view.generation(), done);
+        closeSession(session, view == null ? 0 : view.generation(), done);
     }
 
     @Override
-    public boolean proves(long session, byte[] password) {
-        return machine.proves(session, password);
+    public boolean isSessionValid(long session, byte[] password) {
+        return machine.isSessionValid(session, password);
     }
 
     @Override
-    public void heard(long session) {
-        keeper.heard(session);
+    public void touchSession(long session) {
+        sessionTracker.touch(session);
     }
 
     @Override
-    public void beat(long session, Consumer<Boolean> done) {
-        keeper.beat(session, done);
+    public void heartbeat(long session, Consumer<Boolean> done) {
+        sessionTracker.heartbeat(session, done);
     }
 
     @Override
     public void write(
             long session,
             int generation,
-            List<Identity> who,
-            List<Change> changes,
+            List<AclIdentity> identities,
+            List<ZnodeChange> changes,
             Consumer<WriteOutcome> done) {
-        write(new CommandBatcher.Chain(), new Write(session, generation, who, changes), done);
+        write(new CommandBatcher.Chain(), new Write(session, generation, identities, changes), done);
     }
 
     private void write(CommandBatcher.Chain chain, Write write, Consumer<WriteOutcome> done) {
         ByteBuffer command = CoordinationCommandCodec.encode(write);
         if (command.remaining() > commands.maxCommandBytes()) {
-            reject(chain, write, CoordinationError.BAD_ARGUMENTS, tooLarge(command), done);
+            reject(chain, write, CoordinationError.BAD_ARGUMENTS, tooLargeMessage(command), done);
             return;
         }
         long growth = TreeMemoryLimit.growth(tree(), write.changes());
-        String full = memory.reserve(tree(), growth);
-        if (full != null) {
-            reject(chain, write, CoordinationError.TREE_FULL, full, done);
+        String noMemoryReason = memory.reserve(tree(), growth);
+        if (noMemoryReason != null) {
+            reject(chain, write, CoordinationError.TREE_FULL, noMemoryReason, done);
             return;
         }
         int bytes = command.remaining();
@@ -338,11 +338,11 @@ public final class CoordinationService implements Coordination {
                 chain,
                 CoordinationCommandCodec.levelOf(write),
                 command,
-                isFreeing(write.changes()),
-                answer -> {
+                freesSpace(write.changes()),
+                reply -> {
                     memory.release(growth);
                     largeWrites.onComplete(bytes);
-                    done.accept(written(answer));
+                    done.accept(toWriteOutcome(reply));
                 });
     }
 
@@ -359,28 +359,28 @@ public final class CoordinationService implements Coordination {
             warnedAtNanos = now;
             LOG.warn("Write of znodes rejected: {}", reason);
         }
-        List<Change> invalid = List.of(new Change.CheckVersion("", -1));
+        List<ZnodeChange> invalid = List.of(new ZnodeChange.CheckVersion("", -1));
         write(
                 chain,
                 new Write(write.session(), write.generation(), List.of(), invalid),
-                outcome -> done.accept(rejected(outcome, error, write.changes().size())));
+                outcome -> done.accept(toRejection(outcome, error, write.changes().size())));
     }
 
     /// Turns the failure of that check into `error`, with a result for each change.
-    private static WriteOutcome rejected(
+    private static WriteOutcome toRejection(
             WriteOutcome outcome, CoordinationError error, int changes) {
         if (!outcome.equals(WriteOutcome.failed(outcome.zxid(), CoordinationError.BAD_ARGUMENTS))) {
             return outcome;
         }
-        List<ChangeResult> results =
+        List<ZnodeChangeResult> results =
                 new ArrayList<>(
                         Collections.nCopies(
-                                changes, new ChangeResult.Failed(CoordinationError.ROLLED_BACK)));
-        results.set(0, new ChangeResult.Failed(error));
+                                changes, new ZnodeChangeResult.Failed(CoordinationError.ROLLED_BACK)));
+        results.set(0, new ZnodeChangeResult.Failed(error));
         return new WriteOutcome(outcome.zxid(), results);
     }
 
-    private String tooLarge(ByteBuffer command) {
+    private String tooLargeMessage(ByteBuffer command) {
         return "%,d bytes, above the max of one command (%,d)%s"
                 .formatted(
                         command.remaining(),
@@ -396,34 +396,34 @@ public final class CoordinationService implements Coordination {
         Import batch = new Import(sourceZxid, znodes);
         ByteBuffer command = CoordinationCommandCodec.encode(batch);
         if (command.remaining() > commands.maxCommandBytes()) {
-            done.accept(new ImportOutcome.Rejected("the batch has " + tooLarge(command)));
+            done.accept(new ImportOutcome.Rejected("the batch has " + tooLargeMessage(command)));
             return;
         }
         long growth = TreeMemoryLimit.growthOfImport(tree(), znodes);
-        String full = memory.reserve(tree(), growth);
-        if (full != null) {
-            done.accept(new ImportOutcome.Rejected(full));
+        String noMemoryReason = memory.reserve(tree(), growth);
+        if (noMemoryReason != null) {
+            done.accept(new ImportOutcome.Rejected(noMemoryReason));
             return;
         }
         commands.submit(
                 CoordinationCommandCodec.levelOf(batch),
                 command,
                 false,
-                answer -> {
+                reply -> {
                     memory.release(growth);
-                    done.accept(imported(answer));
+                    done.accept(toImportOutcome(reply));
                 });
     }
 
-    private static ImportOutcome imported(Object answer) {
-        return answer instanceof Unanswered none
-                ? new ImportOutcome.Unavailable(none.message())
-                : (ImportOutcome) answer;
+    private static ImportOutcome toImportOutcome(Object reply) {
+        return reply instanceof ProposalFailure failure
+                ? new ImportOutcome.Unavailable(failure.message())
+                : (ImportOutcome) reply;
     }
 
-    private static boolean isFreeing(List<Change> changes) {
-        for (Change change : changes) {
-            if (!(change instanceof Change.Delete)) {
+    private static boolean freesSpace(List<ZnodeChange> changes) {
+        for (ZnodeChange change : changes) {
+            if (!(change instanceof ZnodeChange.Delete)) {
                 return false;
             }
         }
@@ -435,30 +435,30 @@ public final class CoordinationService implements Coordination {
         CommandBatcher.Chain chain = new CommandBatcher.Chain();
         return new SessionWriter() {
             @Override
-            public boolean hasRoom(int bytes, Runnable later) {
-                return commands.hasCapacity(later) && largeWrites.hasRoom(bytes, later);
+            public boolean hasCapacity(int bytes, Runnable onCapacity) {
+                return commands.hasCapacity(onCapacity) && largeWrites.hasCapacity(bytes, onCapacity);
             }
 
             @Override
             public void write(
-                    List<Identity> who, List<Change> changes, Consumer<WriteOutcome> done) {
+                    List<AclIdentity> identities, List<ZnodeChange> changes, Consumer<WriteOutcome> done) {
                 CoordinationService.this.write(
-                        chain, new Write(session, generation, who, changes), done);
+                        chain, new Write(session, generation, identities, changes), done);
             }
         };
     }
 
-    private WriteOutcome written(Object answer) {
-        return answer instanceof Unanswered none
+    private WriteOutcome toWriteOutcome(Object reply) {
+        return reply instanceof ProposalFailure failure
                 ? WriteOutcome.failed(
                         tree().zxid(),
-                        none.happened() ? CoordinationError.UNKNOWN : CoordinationError.UNAVAILABLE)
-                : (WriteOutcome) answer;
+                        failure.mayHaveApplied() ? CoordinationError.UNKNOWN : CoordinationError.UNAVAILABLE)
+                : (WriteOutcome) reply;
     }
 
     @Override
-    public void sync(Runnable ready, Consumer<String> failed) {
-        group.awaitReadable(ready, outcome -> failed.accept(outcome.toString()));
+    public void sync(Runnable onReady, Consumer<String> onFailure) {
+        group.awaitReadable(onReady, outcome -> onFailure.accept(outcome.toString()));
     }
 
     @Override
@@ -494,14 +494,14 @@ public final class CoordinationService implements Coordination {
     @Override
     public Mode mode() {
         if (group.status().voters().size() == 1) {
-            return Mode.ALONE;
+            return Mode.STANDALONE;
         }
-        return keeper.leads() ? Mode.LEADER : Mode.FOLLOWER;
+        return sessionTracker.isLeader() ? Mode.LEADER : Mode.FOLLOWER;
     }
 
     @Override
-    public void changesInTurns(Executor endOfTurn) {
-        group.enableInlineCommit(endOfTurn);
+    public void batchWritesPerIteration(Executor endOfIteration) {
+        group.enableInlineCommit(endOfIteration);
     }
 
     @Override

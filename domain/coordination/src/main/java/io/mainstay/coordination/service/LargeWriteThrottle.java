@@ -24,7 +24,7 @@ final class LargeWriteThrottle {
     }
 
     /// @param later runs once after the next large write has completed, if this returns false
-    boolean hasRoom(int bytes, Runnable later) {
+    boolean hasCapacity(int bytes, Runnable onCapacity) {
         if (!isLarge(bytes)) {
             return true;
         }
@@ -32,7 +32,7 @@ final class LargeWriteThrottle {
             if (inFlightBytes == 0 || inFlightBytes + bytes <= MAX_IN_FLIGHT_BYTES) {
                 return true;
             }
-            waiting.add(later);
+            waiting.add(onCapacity);
             return false;
         }
     }

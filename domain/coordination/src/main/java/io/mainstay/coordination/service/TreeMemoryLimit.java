@@ -1,6 +1,6 @@
 package io.mainstay.coordination.service;
 
-import io.mainstay.coordination.api.Change;
+import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.ImportedZnode;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodeTree;
@@ -41,13 +41,13 @@ public final class TreeMemoryLimit {
     }
 
     /// By how many bytes the changes would grow the tree. Deletions are not subtracted.
-    static long growth(ZnodeTree tree, List<Change> changes) {
+    static long growth(ZnodeTree tree, List<ZnodeChange> changes) {
         long bytes = 0;
-        for (Change change : changes) {
-            if (change instanceof Change.Create create) {
+        for (ZnodeChange change : changes) {
+            if (change instanceof ZnodeChange.Create create) {
                 Znode existing = create.mode().isSequential() ? null : tree.find(create.path());
                 bytes += growth(existing, create.data());
-            } else if (change instanceof Change.SetData set) {
+            } else if (change instanceof ZnodeChange.SetData set) {
                 bytes += growth(tree.find(set.path()), set.data());
             }
         }
@@ -73,17 +73,17 @@ public final class TreeMemoryLimit {
             return null;
         }
         long pending = pendingBytes.addAndGet(growth);
-        long all = usedBytes.getAsLong() + pending;
-        long own = bytes(tree) + pending;
-        if (all <= maxBytes && own <= MAX_ONE_TREE_BYTES) {
+        long totalBytes = usedBytes.getAsLong() + pending;
+        long treeBytes = bytes(tree) + pending;
+        if (totalBytes <= maxBytes && treeBytes <= MAX_ONE_TREE_BYTES) {
             return null;
         }
         release(growth);
-        return all > maxBytes
+        return totalBytes > maxBytes
                 ? "znodes would take %,d bytes, above coordination.max-tree-bytes (%,d): delete znodes, or give the node a larger heap"
-                        .formatted(all, maxBytes)
+                        .formatted(totalBytes, maxBytes)
                 : "the tree would take %,d bytes, above the max of one tree (%,d): delete znodes"
-                        .formatted(own, MAX_ONE_TREE_BYTES);
+                        .formatted(treeBytes, MAX_ONE_TREE_BYTES);
     }
 
     void release(long growth) {

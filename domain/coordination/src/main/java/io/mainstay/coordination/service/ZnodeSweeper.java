@@ -37,18 +37,18 @@ final class ZnodeSweeper {
     }
 
     /// Starts a pass. Ticker thread only.
-    void start(boolean containersToo) {
+    void start(boolean includeContainers) {
         running = true;
-        sweepAfter("", containersToo);
+        sweepAfter("", includeContainers);
     }
 
-    private void sweepAfter(String after, boolean containersToo) {
-        group.execute(() -> sweep(after, containersToo), () -> running = false);
+    private void sweepAfter(String after, boolean includeContainers) {
+        group.execute(() -> sweep(after, includeContainers), () -> running = false);
     }
 
     /// Runs on the apply thread, which owns the machine.
-    private void sweep(String after, boolean containersToo) {
-        List<String> paths = machine.passed(group.timeMs(), containersToo, after, BATCH_PATHS);
+    private void sweep(String after, boolean includeContainers) {
+        List<String> paths = machine.findExpired(group.timeMs(), includeContainers, after, BATCH_PATHS);
         if (paths.isEmpty()) {
             running = false;
             return;
@@ -57,7 +57,7 @@ final class ZnodeSweeper {
                 new Sweep(paths),
                 outcome -> {
                     if (outcome instanceof WriteOutcome) {
-                        sweepAfter(paths.getLast(), containersToo);
+                        sweepAfter(paths.getLast(), includeContainers);
                     } else {
                         running = false;
                     }

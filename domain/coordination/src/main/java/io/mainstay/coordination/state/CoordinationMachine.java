@@ -1,7 +1,7 @@
 package io.mainstay.coordination.state;
 
-import io.mainstay.coordination.api.ChangeResult;
-import io.mainstay.coordination.api.ChangeResult.Failed;
+import io.mainstay.coordination.api.ZnodeChangeResult;
+import io.mainstay.coordination.api.ZnodeChangeResult.Failed;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.ImportOutcome;
 import io.mainstay.coordination.api.ImportedZnode;
@@ -14,15 +14,15 @@ import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommand.Acquire;
 import io.mainstay.coordination.command.CoordinationCommand.AttachSession;
 import io.mainstay.coordination.command.CoordinationCommand.CloseSession;
-import io.mainstay.coordination.command.CoordinationCommand.Count;
-import io.mainstay.coordination.command.CoordinationCommand.Forget;
+import io.mainstay.coordination.command.CoordinationCommand.AddToCounter;
+import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
 import io.mainstay.coordination.command.CoordinationCommand.Import;
 import io.mainstay.coordination.command.CoordinationCommand.OpenSession;
 import io.mainstay.coordination.command.CoordinationCommand.RaiseZxid;
 import io.mainstay.coordination.command.CoordinationCommand.Release;
-import io.mainstay.coordination.command.CoordinationCommand.Remember;
+import io.mainstay.coordination.command.CoordinationCommand.AddToFilter;
 import io.mainstay.coordination.command.CoordinationCommand.Sweep;
-import io.mainstay.coordination.command.CoordinationCommand.Withdraw;
+import io.mainstay.coordination.command.CoordinationCommand.CancelWait;
 import io.mainstay.coordination.command.CoordinationCommand.Write;
 import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.tree.TreeChange;
@@ -69,23 +69,23 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     private final TreeMap<Long, SessionState> sessions = new TreeMap<>();
 
     /// Containers and znodes with a time to live.
-    private final TreeSet<String> passing = new TreeSet<>();
+    private final TreeSet<String> expirablePaths = new TreeSet<>();
 
-    private final ConcurrentHashMap<Long, SessionView> shownSessions = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, SessionView> publishedSessions = new ConcurrentHashMap<>();
     private final TreeSet<Long> changedSessions = new TreeSet<>();
     private final List<LongConsumer> endListeners = new CopyOnWriteArrayList<>();
     private List<TreeChange> unpublished = new ArrayList<>();
     private ZnodeTree tree = ZnodeTree.empty();
-    private final LockTable locks = new LockTable();
-    private final FilterTable filters = new FilterTable();
-    private final Map<String, LockView> shownLocks = new ConcurrentHashMap<>();
-    private final Map<String, Long> shownCounters = new ConcurrentHashMap<>();
+    private final DistributedLockTable locks = new DistributedLockTable();
+    private final BloomFilterTable filters = new BloomFilterTable();
+    private final Map<String, LockView> publishedLocks = new ConcurrentHashMap<>();
+    private final Map<String, Long> publishedCounters = new ConcurrentHashMap<>();
     private final List<LockListener> lockListeners = new CopyOnWriteArrayList<>();
     private final Map<Long, byte[]> passwords = new ConcurrentHashMap<>();
     private boolean restored = true;
     private int ephemeralCount;
-    private volatile int shownEphemeralCount;
-    private volatile boolean shownPassing;
+    private volatile int publishedEphemeralCount;
+    private volatile boolean publishedHasExpirable;
 
     /// @param listener is shown every tree that readers may see
     public CoordinationMachine(TreeListener listener) {
@@ -119,23 +119,23 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
                     case Write write -> write(timeMs, write);
                     case Sweep sweep -> sweep(timeMs, sweep);
                     case Import batch -> importZnodes(timeMs, batch);
-                    case RaiseZxid raise -> raise(raise);
+                    case RaiseZxid raise -> raiseZxid(raise);
                     case Acquire acquire -> acquire(acquire);
                     case Release release -> release(release);
-                    case Withdraw withdraw -> withdraw(withdraw);
-                    case Count count -> count(count);
-                    case Remember add ->
-                            orNone(filters.add(add.filter(), add.expected(), add.hashes()));
-                    case Forget forget -> filters.remove(forget.filter());
+                    case CancelWait cancel -> cancelWait(cancel);
+                    case AddToCounter count -> addToCounter(count);
+                    case AddToFilter add ->
+                            orNoValue(filters.add(add.filter(), add.expected(), add.hashes()));
+                    case RemoveFilter removal -> filters.remove(removal.filter());
                 });
     }
 
     private SessionOutcome open(OpenSession open) {
-        step(tree.zxid() + 1);
+        advanceZxid(tree.zxid() + 1);
         SessionState session =
                 new SessionState(FIRST_SESSION + tree.zxid(), open.password(), open.timeoutMs(), 1);
         sessions.put(session.id, session);
-        return opened(session);
+        return onSessionOpened(session);
     }
 
     private SessionOutcome attach(AttachSession attach) {
@@ -145,10 +145,10 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         }
         session.generation++;
         session.timeoutMs = attach.timeoutMs();
-        return opened(session);
+        return onSessionOpened(session);
     }
 
-    private SessionOutcome opened(SessionState session) {
+    private SessionOutcome onSessionOpened(SessionState session) {
         changedSessions.add(session.id);
         return new SessionOutcome.Open(
                 session.id,
@@ -159,16 +159,16 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     }
 
     /// Moves on to a number without a change of the tree.
-    private void step(long zxid) {
+    private void advanceZxid(long zxid) {
         tree = new ZnodeTree(tree.root(), zxid, tree.count(), tree.dataBytes(), tree.digest());
     }
 
     private WriteOutcome close(long timeMs, CloseSession close) {
         @Nullable SessionState session = sessions.get(close.session());
-        @Nullable CoordinationError refusal = refusal(session, close.generation());
-        if (session == null || refusal != null) {
+        @Nullable CoordinationError error = checkSession(session, close.generation());
+        if (session == null || error != null) {
             return WriteOutcome.failed(
-                    tree.zxid(), refusal == null ? CoordinationError.SESSION_EXPIRED : refusal);
+                    tree.zxid(), error == null ? CoordinationError.SESSION_EXPIRED : error);
         }
         sessions.remove(close.session());
         changedSessions.add(close.session());
@@ -176,15 +176,15 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         for (String path : session.ephemerals) {
             Znode node = edit.find(path);
             if (node != null) {
-                Writing.remove(edit, path, node);
+                ZnodeWriteProcessor.remove(edit, path, node);
             }
         }
-        take(edit);
-        locks.end(close.session(), tree.zxid());
+        commit(edit);
+        locks.releaseSession(close.session(), tree.zxid());
         return new WriteOutcome(tree.zxid(), List.of());
     }
 
-    private static @Nullable CoordinationError refusal(
+    private static @Nullable CoordinationError checkSession(
             @Nullable SessionState session, int generation) {
         if (session == null) {
             return CoordinationError.SESSION_EXPIRED;
@@ -193,29 +193,29 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     }
 
     private WriteOutcome write(long timeMs, Write write) {
-        @Nullable CoordinationError refusal =
+        @Nullable CoordinationError error =
                 write.session() == 0
                         ? null
-                        : refusal(sessions.get(write.session()), write.generation());
-        if (refusal != null) {
-            return WriteOutcome.failed(tree.zxid(), refusal);
+                        : checkSession(sessions.get(write.session()), write.generation());
+        if (error != null) {
+            return WriteOutcome.failed(tree.zxid(), error);
         }
         TreeEdit edit = new TreeEdit(tree, tree.zxid() + 1, timeMs);
-        Writing writing = new Writing(edit, write.session(), write.who());
-        List<ChangeResult> results = new ArrayList<>(write.changes().size());
+        ZnodeWriteProcessor processor = new ZnodeWriteProcessor(edit, write.session(), write.identities());
+        List<ZnodeChangeResult> results = new ArrayList<>(write.changes().size());
         for (var change : write.changes()) {
-            ChangeResult result = writing.make(change);
+            ZnodeChangeResult result = processor.apply(change);
             results.add(result);
             if (result instanceof Failed) {
                 return new WriteOutcome(tree.zxid(), rolledBack(results, write.changes().size()));
             }
         }
-        take(edit);
+        commit(edit);
         return new WriteOutcome(tree.zxid(), results);
     }
 
     /// What was done is undone by forgetting the edit; the results say which change was to blame.
-    private static List<ChangeResult> rolledBack(List<ChangeResult> results, int count) {
+    private static List<ZnodeChangeResult> rolledBack(List<ZnodeChangeResult> results, int count) {
         int failed = results.size() - 1;
         for (int i = 0; i < count; i++) {
             if (i < failed) {
@@ -227,7 +227,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return results;
     }
 
-    private void take(TreeEdit edit) {
+    private void commit(TreeEdit edit) {
         tree = edit.tree();
         for (TreeChange change : edit.changes()) {
             index(change);
@@ -242,7 +242,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         }
         @Nullable SessionState session = sessions.get(node.session());
         @Nullable SortedSet<String> paths =
-                node.session() == 0 ? passing : session == null ? null : session.ephemerals;
+                node.session() == 0 ? expirablePaths : session == null ? null : session.ephemerals;
         boolean created = change.kind() == TreeChange.Kind.CREATED;
         if (node.session() != 0) {
             ephemeralCount += created ? 1 : -1;
@@ -256,24 +256,24 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     private WriteOutcome sweep(long timeMs, Sweep sweep) {
         TreeEdit edit = new TreeEdit(tree, tree.zxid() + 1, timeMs);
-        List<ChangeResult> results = new ArrayList<>();
+        List<ZnodeChangeResult> results = new ArrayList<>();
         for (String path : sweep.paths()) {
             Znode node = edit.find(path);
-            if (node != null && hasPassed(node, timeMs)) {
-                Writing.remove(edit, path, node);
-                results.add(new ChangeResult.Deleted());
+            if (node != null && isExpired(node, timeMs)) {
+                ZnodeWriteProcessor.remove(edit, path, node);
+                results.add(new ZnodeChangeResult.Deleted());
             } else {
                 results.add(new Failed(CoordinationError.NOT_EMPTY));
             }
         }
         if (!edit.changes().isEmpty()) {
-            take(edit);
+            commit(edit);
         }
         return new WriteOutcome(tree.zxid(), results);
     }
 
     /// A container that never had a child waits for its first one.
-    private static boolean hasPassed(Znode node, long nowMs) {
+    private static boolean isExpired(Znode node, long nowMs) {
         return node.children().isEmpty()
                 && (node.isContainer()
                         ? node.createdChildren() > 0
@@ -288,21 +288,21 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
                 return new ImportOutcome.Rejected("cannot import " + znode.path() + ": " + reason);
             }
         }
-        take(edit);
+        commit(edit);
         // An overwritten znode may have changed its kind.
         for (ImportedZnode znode : batch.znodes()) {
             if (znode.owner() == 0) {
-                passing.remove(znode.path());
+                expirablePaths.remove(znode.path());
             } else {
-                passing.add(znode.path());
+                expirablePaths.add(znode.path());
             }
         }
         return new ImportOutcome.Imported(tree.zxid());
     }
 
-    private WriteOutcome raise(RaiseZxid raise) {
+    private WriteOutcome raiseZxid(RaiseZxid raise) {
         if (raise.zxid() > tree.zxid()) {
-            step(raise.zxid());
+            advanceZxid(raise.zxid());
         }
         return new WriteOutcome(tree.zxid(), List.of());
     }
@@ -310,51 +310,51 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     /// Each step of a lock has a number of its own, as changes of the tree have: a token is never given twice.
     private LockOutcome acquire(Acquire acquire) {
         if (!sessions.containsKey(acquire.request().session())) {
-            return new LockOutcome.Refused(LockOutcome.Reason.SESSION_EXPIRED);
+            return new LockOutcome.Rejected(LockOutcome.Reason.SESSION_EXPIRED);
         }
-        step(tree.zxid() + 1);
-        return locks.acquire(acquire.request(), acquire.waits(), tree.zxid());
+        advanceZxid(tree.zxid() + 1);
+        return locks.acquire(acquire.request(), acquire.mayWait(), tree.zxid());
     }
 
     private LockOutcome release(Release release) {
-        step(tree.zxid() + 1);
+        advanceZxid(tree.zxid() + 1);
         return locks.release(release.session(), release.name(), release.holder(), tree.zxid());
     }
 
-    private LockOutcome withdraw(Withdraw withdraw) {
-        step(tree.zxid() + 1);
-        return locks.withdraw(withdraw.session(), withdraw.name(), withdraw.holder(), tree.zxid());
+    private LockOutcome cancelWait(CancelWait cancel) {
+        advanceZxid(tree.zxid() + 1);
+        return locks.cancelWait(cancel.session(), cancel.name(), cancel.holder(), tree.zxid());
     }
 
     /// A counter that would have fallen too low is told as it is, in [Refused].
-    private Object count(Count count) {
+    private Object addToCounter(AddToCounter count) {
         long before = locks.counter(count.name());
-        Long value = locks.add(count.name(), count.more(), count.least());
-        return before + count.more() < count.least() ? new Refused(before) : orNone(value);
+        Long value = locks.addToCounter(count.name(), count.delta(), count.min());
+        return before + count.delta() < count.min() ? new BelowFloor(before) : orNoValue(value);
     }
 
     /// A counter did not change.
     ///
     /// @param value what it is
-    public record Refused(long value) {}
+    public record BelowFloor(long value) {}
 
-    private static Object orNone(@Nullable Long value) {
+    private static Object orNoValue(@Nullable Long value) {
         return value == null ? NO_VALUE : value;
     }
 
     /// Whether a key with that hash may have been added. Any thread.
-    public boolean mayHave(String filter, long hash) {
-        return filters.mayHave(filter, hash);
+    public boolean mightContain(String filter, long hash) {
+        return filters.mightContain(filter, hash);
     }
 
     /// How often something was added to each filter. Any thread.
     public Map<String, Long> filters() {
-        return filters.added();
+        return filters.addCounts();
     }
 
     /// Whether there are containers or znodes with a time to live. Any thread.
-    public boolean hasPassing() {
-        return shownPassing;
+    public boolean hasExpirableZnodes() {
+        return publishedHasExpirable;
     }
 
     /// Containers and znodes with a time to live that a [Sweep] would delete now. Apply thread only.
@@ -363,14 +363,14 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     /// @param containersToo whether containers are looked at
     /// @param after only paths that sort after this one
     /// @param most paths; fewer if they are long, so that they fit into one command
-    public List<String> passed(long nowMs, boolean containersToo, String after, int most) {
+    public List<String> findExpired(long nowMs, boolean includeContainers, String after, int maxPaths) {
         List<String> paths = new ArrayList<>();
         int chars = 0;
-        for (String path : passing.tailSet(after, false)) {
+        for (String path : expirablePaths.tailSet(after, false)) {
             Znode node = tree.find(path);
-            if (node != null && (containersToo || !node.isContainer()) && hasPassed(node, nowMs)) {
+            if (node != null && (includeContainers || !node.isContainer()) && isExpired(node, nowMs)) {
                 chars += path.length();
-                if (paths.size() == most || (chars > MAX_SWEEP_CHARS && !paths.isEmpty())) {
+                if (paths.size() == maxPaths || (chars > MAX_SWEEP_CHARS && !paths.isEmpty())) {
                     break;
                 }
                 paths.add(path);
@@ -387,12 +387,12 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     /// Locks as they were when the tree was shown last.
     public Map<String, LockView> locks() {
-        return Collections.unmodifiableMap(shownLocks);
+        return Collections.unmodifiableMap(publishedLocks);
     }
 
     /// Counters that are not 0, likewise.
     public Map<String, Long> counters() {
-        return Collections.unmodifiableMap(shownCounters);
+        return Collections.unmodifiableMap(publishedCounters);
     }
 
     /// `listener` runs on the apply thread when a lock or a counter is shown anew.
@@ -402,30 +402,30 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     /// Hears of locks and counters.
     public interface LockListener {
-        void lock(String name);
+        void onLockChanged(String name);
 
-        void counter(String name);
+        void onCounterChanged(String name);
     }
 
     /// Whether a session was opened with that password and has not ended.
-    public boolean proves(long session, byte[] password) {
-        byte[] own = passwords.get(session);
-        return own != null && MessageDigest.isEqual(own, password);
+    public boolean isSessionValid(long session, byte[] password) {
+        byte[] expected = passwords.get(session);
+        return expected != null && MessageDigest.isEqual(expected, password);
     }
 
     /// Sessions as they were when the tree was shown last.
     public Collection<SessionView> sessions() {
-        return shownSessions.values();
+        return publishedSessions.values();
     }
 
     /// Znodes that end with a session, when the tree was shown last.
     public int ephemeralCount() {
-        return shownEphemeralCount;
+        return publishedEphemeralCount;
     }
 
     /// `null`: there is none.
     public @Nullable SessionView session(long id) {
-        return shownSessions.get(id);
+        return publishedSessions.get(id);
     }
 
     /// `listener` gets each session that ended, on the apply thread, after the tree without its znodes is shown.
@@ -439,24 +439,24 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         for (long id : changedSessions) {
             SessionState session = sessions.get(id);
             if (session == null) {
-                shownSessions.remove(id);
+                publishedSessions.remove(id);
                 passwords.remove(id);
                 ended.add(id);
             } else {
                 passwords.put(id, session.password);
-                shownSessions.put(id, new SessionView(id, session.timeoutMs, session.generation));
+                publishedSessions.put(id, new SessionView(id, session.timeoutMs, session.generation));
             }
         }
         changedSessions.clear();
-        shownEphemeralCount = ephemeralCount;
-        shownPassing = !passing.isEmpty();
+        publishedEphemeralCount = ephemeralCount;
+        publishedHasExpirable = !expirablePaths.isEmpty();
         List<TreeChange> changes = unpublished;
         unpublished = new ArrayList<>();
         if (restored) {
             restored = false;
-            listener.replaced(tree);
+            listener.onReplaced(tree);
         } else {
-            listener.changed(tree, changes);
+            listener.onChanged(tree, changes);
         }
         publishLocks();
         ended.forEach(id -> endListeners.forEach(one -> one.accept(id)));
@@ -466,20 +466,20 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         for (String name : locks.takeChangedLocks()) {
             LockView lock = locks.lock(name);
             if (lock == null) {
-                shownLocks.remove(name);
+                publishedLocks.remove(name);
             } else {
-                shownLocks.put(name, lock);
+                publishedLocks.put(name, lock);
             }
-            lockListeners.forEach(listener -> listener.lock(name));
+            lockListeners.forEach(listener -> listener.onLockChanged(name));
         }
         for (String name : locks.takeChangedCounters()) {
             long value = locks.counter(name);
             if (value == 0) {
-                shownCounters.remove(name);
+                publishedCounters.remove(name);
             } else {
-                shownCounters.put(name, value);
+                publishedCounters.put(name, value);
             }
-            lockListeners.forEach(listener -> listener.counter(name));
+            lockListeners.forEach(listener -> listener.onCounterChanged(name));
         }
     }
 
@@ -490,16 +490,16 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     @Override
     public FrozenState frozenState() {
-        return TreeSnapshot.frozen(tree, sessions.values(), locks, filters);
+        return TreeSnapshot.freeze(tree, sessions.values(), locks, filters);
     }
 
     @Override
     public void restore(int version, ByteBuffer section) {
         // Of what was never shown nobody hears that it has ended: it comes again.
         changedSessions.clear();
-        changedSessions.addAll(shownSessions.keySet());
+        changedSessions.addAll(publishedSessions.keySet());
         sessions.clear();
-        passing.clear();
+        expirablePaths.clear();
         unpublished.clear();
         ephemeralCount = 0;
         locks.clear();

@@ -3,8 +3,8 @@ package io.mainstay.coordination.state;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.coordination.tree.AccessList;
-import io.mainstay.coordination.tree.AccessListCodec;
+import io.mainstay.coordination.tree.ZnodeAcl;
+import io.mainstay.coordination.tree.ZnodeAclCodec;
 import io.mainstay.coordination.tree.TreeBuilder;
 import io.mainstay.coordination.tree.TreeCursor;
 import io.mainstay.coordination.tree.Znode;
@@ -34,17 +34,17 @@ final class TreeSnapshot {
 
     static final int WITHOUT_FILTERS = 2;
 
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private TreeSnapshot() {}
 
     /// What of a state may change after this moment is written now: sessions and locks are few beside the tree.
-    static FrozenState frozen(
+    static FrozenState freeze(
             ZnodeTree tree,
             Collection<SessionState> sessions,
-            LockTable locks,
-            FilterTable filters) {
-        FieldWriter out = new FieldWriter(PIECE_BYTES);
+            DistributedLockTable locks,
+            BloomFilterTable filters) {
+        FieldWriter out = new FieldWriter(CHUNK_BYTES);
         out.number(tree.zxid()).number(sessions.size());
         for (SessionState session : sessions) {
             out.number(session.id)
@@ -56,14 +56,14 @@ final class TreeSnapshot {
         if (!filters.isEmpty()) {
             filters.write(out);
         }
-        ByteBuffer head = out.number(tree.count()).finish();
+        ByteBuffer header = out.number(tree.count()).finish();
         return sink -> {
-            sink.write(head.duplicate());
-            FieldWriter znodes = new FieldWriter(PIECE_BYTES + 1024);
-            Map<AccessList, Integer> lists = new HashMap<>();
+            sink.write(header.duplicate());
+            FieldWriter znodes = new FieldWriter(CHUNK_BYTES + 1024);
+            Map<ZnodeAcl, Integer> acls = new HashMap<>();
             TreeCursor cursor = new TreeCursor(ZnodePath.ROOT, tree.root());
             for (Znode node = cursor.next(); node != null; node = cursor.next()) {
-                write(node, cursor.depth(), znodes, lists, sink);
+                write(node, cursor.depth(), znodes, acls, sink);
             }
             sink.write(znodes.finish());
         };
@@ -73,7 +73,7 @@ final class TreeSnapshot {
             Znode node,
             int depth,
             FieldWriter out,
-            Map<AccessList, Integer> lists,
+            Map<ZnodeAcl, Integer> acls,
             SnapshotSink sink) {
         out.number(depth).text(node.name());
         if (node.hasData()) {
@@ -81,11 +81,11 @@ final class TreeSnapshot {
         } else {
             out.bytesOrNull(null);
         }
-        Integer known = lists.get(node.access());
-        out.number(known == null ? 0 : known);
-        if (known == null) {
-            lists.put(node.access(), lists.size() + 1);
-            AccessListCodec.write(out, node.access().entries());
+        Integer aclIndex = acls.get(node.acl());
+        out.number(aclIndex == null ? 0 : aclIndex);
+        if (aclIndex == null) {
+            acls.put(node.acl(), acls.size() + 1);
+            ZnodeAclCodec.write(out, node.acl().entries());
         }
         // An owner may be negative: ten bytes then, which few have.
         out.number(node.owner())
@@ -95,9 +95,9 @@ final class TreeSnapshot {
                 .number(node.ctimeMs())
                 .number(node.mtimeMs())
                 .number(node.version())
-                .number(node.accessVersion())
+                .number(node.aclVersion())
                 .number(node.createdChildren());
-        if (out.bytesWritten() >= PIECE_BYTES) {
+        if (out.bytesWritten() >= CHUNK_BYTES) {
             sink.write(out.take());
         }
     }
@@ -107,9 +107,9 @@ final class TreeSnapshot {
             int version,
             ByteBuffer section,
             Map<Long, SessionState> sessions,
-            LockTable locks,
-            FilterTable filters,
-            BiConsumer<String, Znode> each) {
+            DistributedLockTable locks,
+            BloomFilterTable filters,
+            BiConsumer<String, Znode> onZnode) {
         Check.that(
                 version >= 1 && version <= VERSION,
                 "a snapshot of coordination in version %d",
@@ -130,29 +130,29 @@ final class TreeSnapshot {
             filters.read(in);
         }
         TreeBuilder tree = new TreeBuilder();
-        List<AccessList> lists = new ArrayList<>();
+        List<ZnodeAcl> acls = new ArrayList<>();
         int count = in.count(13);
         for (int i = 0; i < count; i++) {
             int depth = (int) in.number();
-            Znode node = readNode(in.text(), in, lists);
-            each.accept(tree.add(depth, node), node);
+            Znode node = readNode(in.text(), in, acls);
+            onZnode.accept(tree.add(depth, node), node);
         }
-        return tree.tree(zxid);
+        return tree.build(zxid);
     }
 
-    private static Znode readNode(String name, FieldReader in, List<AccessList> lists) {
+    private static Znode readNode(String name, FieldReader in, List<ZnodeAcl> acls) {
         byte[] data = in.bytesOrNull();
-        int known = (int) in.number();
-        if (known == 0) {
-            AccessList list = new AccessList(AccessListCodec.read(in));
-            lists.add(list.equals(AccessList.OPEN) ? AccessList.OPEN : list);
-            known = lists.size();
+        int aclIndex = (int) in.number();
+        if (aclIndex == 0) {
+            ZnodeAcl acl = new ZnodeAcl(ZnodeAclCodec.read(in));
+            acls.add(acl.equals(ZnodeAcl.OPEN) ? ZnodeAcl.OPEN : acl);
+            aclIndex = acls.size();
         }
         long owner = in.number();
         Znode.Stamps stamps =
                 new Znode.Stamps(in.number(), in.number(), in.number(), in.number(), in.number());
         Znode.Versions versions =
                 new Znode.Versions((int) in.number(), (int) in.number(), (int) in.number());
-        return Znode.restored(name, data, lists.get(known - 1), owner, stamps, versions);
+        return Znode.restored(name, data, acls.get(aclIndex - 1), owner, stamps, versions);
     }
 }

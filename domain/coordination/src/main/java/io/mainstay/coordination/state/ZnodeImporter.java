@@ -1,8 +1,8 @@
 package io.mainstay.coordination.state;
 
 import io.mainstay.coordination.api.ImportedZnode;
-import io.mainstay.coordination.tree.AccessList;
-import io.mainstay.coordination.tree.AccessRules;
+import io.mainstay.coordination.tree.ZnodeAcl;
+import io.mainstay.coordination.tree.ZnodeAclResolver;
 import io.mainstay.coordination.tree.TreeEdit;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodePath;
@@ -24,7 +24,7 @@ final class ZnodeImporter {
     /// @param sourceZxid the last zxid of the source
     static @Nullable String put(TreeEdit edit, ImportedZnode znode, long sourceZxid) {
         String path = znode.path();
-        if (!ZnodePath.isGood(path) || path.equals(ZnodePath.CONFIG)) {
+        if (!ZnodePath.isValid(path) || path.equals(ZnodePath.CONFIG)) {
             return "the path is invalid or reserved";
         }
         Znode.Stamps stamps = znode.stamps();
@@ -36,7 +36,7 @@ final class ZnodeImporter {
         if (owner != 0 && !(expires && ZnodePath.isDeletable(path))) {
             return "it cannot be ephemeral, a container or a TTL znode";
         }
-        if (AccessRules.resolved(znode.access(), List.of()) == null) {
+        if (ZnodeAclResolver.resolve(znode.acl(), List.of()) == null) {
             return "its ACL is invalid or has an unsupported scheme";
         }
         Znode parent = edit.find(ZnodePath.parent(path));
@@ -49,14 +49,14 @@ final class ZnodeImporter {
         }
         Znode node = toZnode(znode, existing == null ? 0 : existing.createdChildren());
         edit.put(path, node);
-        String limited = Quotas.limited(edit, path);
-        if (limited != null) {
+        String quotaRoot = ZnodeQuotas.findQuotaRoot(edit, path);
+        if (quotaRoot != null) {
             long moreBytes =
                     (long) node.dataLength() - (existing == null ? 0 : existing.dataLength());
-            Quotas.used(edit, limited, existing == null ? 1 : 0, moreBytes);
+            ZnodeQuotas.addUsage(edit, quotaRoot, existing == null ? 1 : 0, moreBytes);
         }
         // The source's usage is stale in its files, and counts its ephemeral znodes.
-        Quotas.begun(edit, path);
+        ZnodeQuotas.initUsage(edit, path);
         return null;
     }
 
@@ -67,13 +67,13 @@ final class ZnodeImporter {
                 Integer.compareUnsigned(createdHere, versions.createdChildren()) > 0
                         ? createdHere
                         : versions.createdChildren();
-        AccessList access = new AccessList(znode.access());
+        ZnodeAcl acl = new ZnodeAcl(znode.acl());
         return Znode.restored(
                 ZnodePath.name(znode.path()),
                 znode.data(),
-                access.equals(AccessList.OPEN) ? AccessList.OPEN : access,
+                acl.equals(ZnodeAcl.OPEN) ? ZnodeAcl.OPEN : acl,
                 znode.owner(),
                 znode.stamps(),
-                new Znode.Versions(versions.data(), versions.access(), created));
+                new Znode.Versions(versions.data(), versions.acl(), created));
     }
 }

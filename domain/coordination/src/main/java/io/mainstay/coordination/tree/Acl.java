@@ -3,7 +3,7 @@ package io.mainstay.coordination.tree;
 /// One line of an access list.
 ///
 /// @param permissions sum of [#READ] to [#ADMIN]
-public record Acl(int permissions, Identity who) {
+public record Acl(int permissions, AclIdentity identity) {
 
     public static final int READ = 1;
     public static final int WRITE = 2;

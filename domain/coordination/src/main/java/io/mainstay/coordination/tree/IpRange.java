@@ -11,23 +11,23 @@ final class IpRange {
 
     private IpRange() {}
 
-    static boolean isGood(String range) {
+    static boolean isValid(String range) {
         int slash = range.indexOf('/');
-        byte @Nullable [] address = address(slash < 0 ? range : range.substring(0, slash));
-        return address != null && bits(range, slash, address.length) >= 0;
+        byte @Nullable [] address = parseAddress(slash < 0 ? range : range.substring(0, slash));
+        return address != null && prefixLength(range, slash, address.length) >= 0;
     }
 
     static boolean contains(String range, String address) {
         int slash = range.indexOf('/');
-        byte @Nullable [] first = address(slash < 0 ? range : range.substring(0, slash));
-        byte @Nullable [] asked = address(address);
-        if (first == null || asked == null || first.length != asked.length) {
+        byte @Nullable [] first = parseAddress(slash < 0 ? range : range.substring(0, slash));
+        byte @Nullable [] candidate = parseAddress(address);
+        if (first == null || candidate == null || first.length != candidate.length) {
             return false;
         }
-        int bits = bits(range, slash, first.length);
+        int bits = prefixLength(range, slash, first.length);
         for (int i = 0; i < bits; i++) {
             int mask = 0x80 >> (i & 7);
-            if (((first[i >> 3] ^ asked[i >> 3]) & mask) != 0) {
+            if (((first[i >> 3] ^ candidate[i >> 3]) & mask) != 0) {
                 return false;
             }
         }
@@ -35,28 +35,28 @@ final class IpRange {
     }
 
     /// The bits that count, or -1.
-    private static int bits(String range, int slash, int bytes) {
+    private static int prefixLength(String range, int slash, int bytes) {
         if (slash < 0) {
             return bytes * Byte.SIZE;
         }
-        int bits = number(range.substring(slash + 1), 10, 3);
+        int bits = parseNumber(range.substring(slash + 1), 10, 3);
         return bits <= bytes * Byte.SIZE ? bits : -1;
     }
 
-    private static byte @Nullable [] address(String text) {
+    private static byte @Nullable [] parseAddress(String text) {
         int zone = text.indexOf('%');
         String plain = zone < 0 ? text : text.substring(0, zone);
-        return plain.indexOf(':') < 0 ? v4(plain) : v6(plain);
+        return plain.indexOf(':') < 0 ? parseV4(plain) : parseV6(plain);
     }
 
-    private static byte @Nullable [] v4(String text) {
+    private static byte @Nullable [] parseV4(String text) {
         String[] parts = text.split("\\.", -1);
         if (parts.length != V4_GROUPS) {
             return null;
         }
         byte[] address = new byte[V4_GROUPS];
         for (int i = 0; i < V4_GROUPS; i++) {
-            int part = number(parts[i], 10, 3);
+            int part = parseNumber(parts[i], 10, 3);
             if (part < 0 || part > 255) {
                 return null;
             }
@@ -65,7 +65,7 @@ final class IpRange {
         return address;
     }
 
-    private static byte @Nullable [] v6(String text) {
+    private static byte @Nullable [] parseV6(String text) {
         int gap = text.indexOf("::");
         String head = gap < 0 ? text : text.substring(0, gap);
         String tail = gap < 0 ? "" : text.substring(gap + 2);
@@ -83,7 +83,7 @@ final class IpRange {
 
     private static boolean put(String[] groups, byte[] address, int at) {
         for (int i = 0; i < groups.length; i++) {
-            int group = number(groups[i], 16, 4);
+            int group = parseNumber(groups[i], 16, 4);
             if (group < 0) {
                 return false;
             }
@@ -94,8 +94,8 @@ final class IpRange {
     }
 
     /// A number of 1 to `most` digits, or -1.
-    private static int number(String digits, int radix, int most) {
-        if (digits.isEmpty() || digits.length() > most) {
+    private static int parseNumber(String digits, int radix, int maxDigits) {
+        if (digits.isEmpty() || digits.length() > maxDigits) {
             return -1;
         }
         int value = 0;

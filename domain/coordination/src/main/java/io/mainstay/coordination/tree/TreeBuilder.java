@@ -9,24 +9,24 @@ import java.util.List;
 public final class TreeBuilder {
 
     /// A znode whose children are still coming.
-    private static final class Open {
+    private static final class OpenZnode {
         private final int pathLength;
         private final Znode node;
         private final List<Znode> children = new ArrayList<>();
         private String lastName = "";
 
-        Open(int pathLength, Znode node) {
+        OpenZnode(int pathLength, Znode node) {
             this.pathLength = pathLength;
             this.node = node;
         }
 
-        Znode closed() {
-            return children.isEmpty() ? node : node.with(Children.ofSorted(children));
+        Znode complete() {
+            return children.isEmpty() ? node : node.with(ZnodeChildren.ofSorted(children));
         }
     }
 
     /// From the root to the znode that came last.
-    private final List<Open> way = new ArrayList<>();
+    private final List<OpenZnode> stack = new ArrayList<>();
 
     /// Path of the last znode, empty for the root. A path for each ancestor would take memory
     /// quadratic in the depth.
@@ -43,20 +43,20 @@ public final class TreeBuilder {
     /// @throws io.mainstay.common.BrokenAssumption if it has no parent, or its name is not behind that of the sibling before it
     public String add(int depth, Znode node) {
         Check.that(
-                depth == 0 ? count == 0 : depth > 0 && depth <= way.size(),
+                depth == 0 ? count == 0 : depth > 0 && depth <= stack.size(),
                 "a znode at depth %d is out of place",
                 depth);
-        String path = depth == 0 ? ZnodePath.ROOT : below(depth, node.name());
-        way.add(new Open(lastPath.length(), node));
+        String path = depth == 0 ? ZnodePath.ROOT : descend(depth, node.name());
+        stack.add(new OpenZnode(lastPath.length(), node));
         count++;
         dataBytes += node.dataLength();
-        digest += Digest.of(path, node);
+        digest += ZnodeDigest.of(path, node);
         return path;
     }
 
-    private String below(int depth, String name) {
-        closeFrom(depth);
-        Open parent = way.getLast();
+    private String descend(int depth, String name) {
+        completeFrom(depth);
+        OpenZnode parent = stack.getLast();
         lastPath.setLength(parent.pathLength);
         Check.that(
                 name.compareTo(parent.lastName) > 0,
@@ -66,19 +66,19 @@ public final class TreeBuilder {
         return lastPath.append('/').append(name).toString();
     }
 
-    private void closeFrom(int depth) {
-        while (way.size() > depth) {
-            Znode closed = way.removeLast().closed();
-            way.getLast().children.add(closed);
+    private void completeFrom(int depth) {
+        while (stack.size() > depth) {
+            Znode completed = stack.removeLast().complete();
+            stack.getLast().children.add(completed);
         }
     }
 
     /// Of all that were added, the root at least.
     ///
     /// @param zxid number of its last change
-    public ZnodeTree tree(long zxid) {
+    public ZnodeTree build(long zxid) {
         Check.that(count > 0, "a tree without a root");
-        closeFrom(1);
-        return new ZnodeTree(way.getFirst().closed(), zxid, count, dataBytes, digest);
+        completeFrom(1);
+        return new ZnodeTree(stack.getFirst().complete(), zxid, count, dataBytes, digest);
     }
 }

@@ -33,8 +33,8 @@ final class TreeDifference {
 
     private void compare(String path, Znode before, Znode now) {
         if (before.czxid() != now.czxid()) {
-            gone(path, before, now.czxid());
-            made(path, now);
+            addDeletions(path, before, now.czxid());
+            addCreations(path, now);
             return;
         }
         if (before.mzxid() != now.mzxid()) {
@@ -44,7 +44,7 @@ final class TreeDifference {
                 .forEach(
                         child -> {
                             if (now.children().get(child.name()) == null) {
-                                gone(ZnodePath.child(path, child.name()), child, now.pzxid());
+                                addDeletions(ZnodePath.child(path, child.name()), child, now.pzxid());
                             }
                         });
         now.children()
@@ -53,7 +53,7 @@ final class TreeDifference {
                             String at = ZnodePath.child(path, child.name());
                             Znode old = before.children().get(child.name());
                             if (old == null) {
-                                made(at, child);
+                                addCreations(at, child);
                             } else if (old.children().isEmpty() && child.children().isEmpty()) {
                                 // Goes no deeper, and keeps the leaves of a wide tree off the
                                 // stack.
@@ -65,7 +65,7 @@ final class TreeDifference {
     }
 
     /// Adds children before their parents.
-    private void gone(String path, Znode top, long zxid) {
+    private void addDeletions(String path, Znode top, long zxid) {
         int first = changes.size();
         TreeCursor cursor = new TreeCursor(path, top);
         for (Znode node = cursor.next(); node != null; node = cursor.next()) {
@@ -74,7 +74,7 @@ final class TreeDifference {
         Collections.reverse(changes.subList(first, changes.size()));
     }
 
-    private void made(String path, Znode top) {
+    private void addCreations(String path, Znode top) {
         TreeCursor cursor = new TreeCursor(path, top);
         for (Znode node = cursor.next(); node != null; node = cursor.next()) {
             changes.add(new TreeChange(TreeChange.Kind.CREATED, cursor.path(), node, node.czxid()));

@@ -41,19 +41,19 @@ public final class TreeEdit {
         tree().walk(path, action);
     }
 
-    private Znode present(String path) {
+    private Znode requireZnode(String path) {
         return Check.present(find(path), "no znode at %s", path);
     }
 
     /// @param owner see [Znode#owner]
-    public Znode create(String path, byte @Nullable [] data, AccessList access, long owner) {
-        Znode node = Znode.created(ZnodePath.name(path), data, access, owner, zxid, timeMs);
-        String above = ZnodePath.parent(path);
-        Znode parent = present(above);
-        replace(above, parent, parent.withCreated(node, zxid));
+    public Znode create(String path, byte @Nullable [] data, ZnodeAcl acl, long owner) {
+        Znode node = Znode.created(ZnodePath.name(path), data, acl, owner, zxid, timeMs);
+        String parentPath = ZnodePath.parent(path);
+        Znode parent = requireZnode(parentPath);
+        replace(parentPath, parent, parent.withChildCreated(node, zxid));
         count++;
         dataBytes += node.dataLength();
-        digest += Digest.of(path, node);
+        digest += ZnodeDigest.of(path, node);
         changes.add(new TreeChange(TreeChange.Kind.CREATED, path, node, zxid));
         return node;
     }
@@ -64,9 +64,9 @@ public final class TreeEdit {
         Znode before = find(path);
         dataBytes += node.dataLength() - (before == null ? 0 : before.dataLength());
         if (before == null) {
-            root = replaced(root, path, node);
+            root = copyPath(root, path, node);
             count++;
-            digest += Digest.of(path, node);
+            digest += ZnodeDigest.of(path, node);
             changes.add(new TreeChange(TreeChange.Kind.CREATED, path, node, zxid));
             return;
         }
@@ -77,19 +77,19 @@ public final class TreeEdit {
     }
 
     public void delete(String path) {
-        Znode node = present(path);
+        Znode node = requireZnode(path);
         Check.that(node.children().isEmpty(), "%s has children", path);
-        String above = ZnodePath.parent(path);
-        Znode parent = present(above);
-        replace(above, parent, parent.withDeleted(node.name(), zxid));
+        String parentPath = ZnodePath.parent(path);
+        Znode parent = requireZnode(parentPath);
+        replace(parentPath, parent, parent.withChildDeleted(node.name(), zxid));
         count--;
         dataBytes -= node.dataLength();
-        digest -= Digest.of(path, node);
+        digest -= ZnodeDigest.of(path, node);
         changes.add(new TreeChange(TreeChange.Kind.DELETED, path, node, zxid));
     }
 
     public Znode setData(String path, byte @Nullable [] data, int version) {
-        Znode before = present(path);
+        Znode before = requireZnode(path);
         Znode node = before.withData(data, version, zxid, timeMs);
         dataBytes += node.dataLength() - before.dataLength();
         replace(path, before, node);
@@ -97,28 +97,28 @@ public final class TreeEdit {
         return node;
     }
 
-    public Znode setAccess(String path, AccessList access, int version) {
-        Znode before = present(path);
-        Znode node = before.withAccess(access, version);
+    public Znode setAcl(String path, ZnodeAcl acl, int version) {
+        Znode before = requireZnode(path);
+        Znode node = before.withAcl(acl, version);
         replace(path, before, node);
         return node;
     }
 
     /// What the tree itself notes in a znode; nobody is told.
-    public void note(String path, byte[] data) {
-        Znode before = present(path);
-        Znode node = before.withNote(data);
+    public void setInternalData(String path, byte[] data) {
+        Znode before = requireZnode(path);
+        Znode node = before.withInternalData(data);
         dataBytes += node.dataLength() - before.dataLength();
         replace(path, before, node);
     }
 
     private void replace(String path, Znode before, Znode node) {
-        digest += Digest.of(path, node) - Digest.of(path, before);
-        root = path.length() == 1 ? node : replaced(root, path, node);
+        digest += ZnodeDigest.of(path, node) - ZnodeDigest.of(path, before);
+        root = path.length() == 1 ? node : copyPath(root, path, node);
     }
 
     /// Copies the ancestors of `path`, from the parent up, and returns the new root.
-    private static Znode replaced(Znode root, String path, Znode node) {
+    private static Znode copyPath(Znode root, String path, Znode node) {
         List<Znode> ancestors = new ArrayList<>();
         ancestors.add(root);
         int start = 1;

@@ -9,10 +9,10 @@ public interface TreeListener {
     /// Called on the apply thread of the raft group.
     ///
     /// @param changes that led to it from the one before, in order
-    void changed(ZnodeTree tree, List<TreeChange> changes);
+    void onChanged(ZnodeTree tree, List<TreeChange> changes);
 
     /// The same after a snapshot took the place of the tree: what led to it is not known.
-    default void replaced(ZnodeTree tree) {
-        changed(tree, List.of());
+    default void onReplaced(ZnodeTree tree) {
+        onChanged(tree, List.of());
     }
 }

@@ -33,97 +33,97 @@ public final class Znode {
     /// The bytes of the name with the flags behind them.
     private final int nameAndFlags;
 
-    private final AccessList access;
-    private final Children children;
+    private final ZnodeAcl acl;
+    private final ZnodeChildren children;
     private final long czxid;
     private final long ctimeMs;
 
     /// Null: as it was made, without children and owner.
-    private final @Nullable Life life;
+    private final @Nullable ExtendedStat stat;
 
     /// What happened to a znode since it was made, and who owns it.
     ///
     /// @param owner 0: lives until it is deleted; positive: the session whose end it ends with; [#CONTAINER]; otherwise minus its time to live in ms
-    private record Life(
+    private record ExtendedStat(
             long mzxid,
             long pzxid,
             long mtimeMs,
             long owner,
             int version,
-            int accessVersion,
+            int aclVersion,
             int createdChildren) {}
 
     private Znode(
             byte[] content,
             int nameAndFlags,
-            AccessList access,
-            Children children,
+            ZnodeAcl acl,
+            ZnodeChildren children,
             long czxid,
             long ctimeMs,
-            @Nullable Life life) {
+            @Nullable ExtendedStat stat) {
         this.content = content;
         this.nameAndFlags = nameAndFlags;
-        this.access = access;
+        this.acl = acl;
         this.children = children;
         this.czxid = czxid;
         this.ctimeMs = ctimeMs;
-        this.life = life;
+        this.stat = stat;
     }
 
     /// A new znode without children.
     public static Znode created(
             String name,
             byte @Nullable [] data,
-            AccessList access,
+            ZnodeAcl acl,
             long owner,
             long zxid,
             long timeMs) {
-        return of(name, data, access, zxid, timeMs, new Life(zxid, zxid, timeMs, owner, 0, 0, 0));
+        return of(name, data, acl, zxid, timeMs, new ExtendedStat(zxid, zxid, timeMs, owner, 0, 0, 0));
     }
 
     /// A znode as a snapshot has it, still without children.
     public static Znode restored(
             String name,
             byte @Nullable [] data,
-            AccessList access,
+            ZnodeAcl acl,
             long owner,
             Stamps stamps,
             Versions versions) {
         return of(
                 name,
                 data,
-                access,
+                acl,
                 stamps.czxid,
                 stamps.ctimeMs,
-                new Life(
+                new ExtendedStat(
                         stamps.mzxid,
                         stamps.pzxid,
                         stamps.mtimeMs,
                         owner,
                         versions.data,
-                        versions.access,
+                        versions.acl,
                         versions.createdChildren));
     }
 
     private static Znode of(
             String name,
             byte @Nullable [] data,
-            AccessList access,
+            ZnodeAcl acl,
             long czxid,
             long ctimeMs,
-            Life life) {
+            ExtendedStat stat) {
         boolean wide = isWide(name);
-        byte[] letters =
+        byte[] nameBytes =
                 name.getBytes(wide ? StandardCharsets.UTF_16BE : StandardCharsets.ISO_8859_1);
-        boolean usual = life.equals(new Life(czxid, czxid, ctimeMs, 0, 0, 0, 0));
+        boolean isDefault = stat.equals(new ExtendedStat(czxid, czxid, ctimeMs, 0, 0, 0, 0));
         return new Znode(
-                joined(letters, letters.length, data),
-                letters.length << FLAG_BITS | (wide ? WIDE : 0) | (data == null ? NO_DATA : 0),
-                access,
-                Children.NONE,
+                concat(nameBytes, nameBytes.length, data),
+                nameBytes.length << FLAG_BITS | (wide ? WIDE : 0) | (data == null ? NO_DATA : 0),
+                acl,
+                ZnodeChildren.NONE,
                 czxid,
                 ctimeMs,
-                usual ? null : life);
+                isDefault ? null : stat);
     }
 
     private static boolean isWide(String name) {
@@ -135,7 +135,7 @@ public final class Znode {
         return false;
     }
 
-    private static byte[] joined(byte[] content, int nameBytes, byte @Nullable [] data) {
+    private static byte[] concat(byte[] content, int nameBytes, byte @Nullable [] data) {
         int length = data == null ? 0 : data.length;
         byte[] joined = Arrays.copyOf(content, nameBytes + length);
         if (data != null) {
@@ -148,60 +148,60 @@ public final class Znode {
     public record Stamps(long czxid, long mzxid, long pzxid, long ctimeMs, long mtimeMs) {}
 
     /// How often.
-    public record Versions(int data, int access, int createdChildren) {}
+    public record Versions(int data, int acl, int createdChildren) {}
 
-    private Znode with(AccessList itsAccess, Children itsChildren, @Nullable Life itsLife) {
-        return new Znode(content, nameAndFlags, itsAccess, itsChildren, czxid, ctimeMs, itsLife);
+    private Znode with(ZnodeAcl newAcl, ZnodeChildren newChildren, @Nullable ExtendedStat newStat) {
+        return new Znode(content, nameAndFlags, newAcl, newChildren, czxid, ctimeMs, newStat);
     }
 
-    Znode with(Children now) {
-        return with(access, now, life);
+    Znode with(ZnodeChildren updated) {
+        return with(acl, updated, stat);
     }
 
     /// With one more child, made at `zxid`.
-    Znode withCreated(Znode child, long zxid) {
-        return with(access, children.with(child), changed(zxid, createdChildren() + 1));
+    Znode withChildCreated(Znode child, long zxid) {
+        return with(acl, children.with(child), statAfterChildChange(zxid, createdChildren() + 1));
     }
 
     /// Without a child, deleted at `zxid`.
-    Znode withDeleted(String child, long zxid) {
-        return with(access, children.without(child), changed(zxid, createdChildren()));
+    Znode withChildDeleted(String child, long zxid) {
+        return with(acl, children.without(child), statAfterChildChange(zxid, createdChildren()));
     }
 
-    private Life changed(long pzxid, int createdChildren) {
-        return new Life(
-                mzxid(), pzxid, mtimeMs(), owner(), version(), accessVersion(), createdChildren);
+    private ExtendedStat statAfterChildChange(long pzxid, int createdChildren) {
+        return new ExtendedStat(
+                mzxid(), pzxid, mtimeMs(), owner(), version(), aclVersion(), createdChildren);
     }
 
-    Znode withData(byte @Nullable [] now, int newVersion, long zxid, long timeMs) {
+    Znode withData(byte @Nullable [] updated, int newVersion, long zxid, long timeMs) {
         int bytes = nameBytes();
         return new Znode(
-                joined(content, bytes, now),
-                bytes << FLAG_BITS | nameAndFlags & WIDE | (now == null ? NO_DATA : 0),
-                access,
+                concat(content, bytes, updated),
+                bytes << FLAG_BITS | nameAndFlags & WIDE | (updated == null ? NO_DATA : 0),
+                acl,
                 children,
                 czxid,
                 ctimeMs,
-                new Life(
+                new ExtendedStat(
                         zxid,
                         pzxid(),
                         timeMs,
                         owner(),
                         newVersion,
-                        accessVersion(),
+                        aclVersion(),
                         createdChildren()));
     }
 
     /// Other data, and nothing else changed: what the tree itself notes in it.
-    Znode withNote(byte[] note) {
-        return withData(note, version(), mzxid(), mtimeMs());
+    Znode withInternalData(byte[] internalData) {
+        return withData(internalData, version(), mzxid(), mtimeMs());
     }
 
-    Znode withAccess(AccessList now, int newVersion) {
+    Znode withAcl(ZnodeAcl updated, int newVersion) {
         return with(
-                now,
+                updated,
                 children,
-                new Life(
+                new ExtendedStat(
                         mzxid(),
                         pzxid(),
                         mtimeMs(),
@@ -232,11 +232,11 @@ public final class Znode {
         int length = wide ? nameBytes() >> 1 : nameBytes();
         int common = Math.min(length, to - from);
         for (int i = 0; i < common; i++) {
-            int letter =
+            int c =
                     wide
                             ? (content[2 * i] & 0xFF) << Byte.SIZE | content[2 * i + 1] & 0xFF
                             : content[i] & 0xFF;
-            int difference = letter - path.charAt(from + i);
+            int difference = c - path.charAt(from + i);
             if (difference != 0) {
                 return difference;
             }
@@ -273,11 +273,11 @@ public final class Znode {
         return content.length - nameBytes();
     }
 
-    public AccessList access() {
-        return access;
+    public ZnodeAcl acl() {
+        return acl;
     }
 
-    public Children children() {
+    public ZnodeChildren children() {
         return children;
     }
 
@@ -288,12 +288,12 @@ public final class Znode {
 
     /// zxid of the last change of its data.
     public long mzxid() {
-        return life == null ? czxid : life.mzxid;
+        return stat == null ? czxid : stat.mzxid;
     }
 
     /// zxid of the last child that came or went.
     public long pzxid() {
-        return life == null ? czxid : life.pzxid;
+        return stat == null ? czxid : stat.pzxid;
     }
 
     public long ctimeMs() {
@@ -301,21 +301,21 @@ public final class Znode {
     }
 
     public long mtimeMs() {
-        return life == null ? ctimeMs : life.mtimeMs;
+        return stat == null ? ctimeMs : stat.mtimeMs;
     }
 
     /// How often its data changed.
     public int version() {
-        return life == null ? 0 : life.version;
+        return stat == null ? 0 : stat.version;
     }
 
     /// How often its access list changed.
-    public int accessVersion() {
-        return life == null ? 0 : life.accessVersion;
+    public int aclVersion() {
+        return stat == null ? 0 : stat.aclVersion;
     }
 
     public int createdChildren() {
-        return life == null ? 0 : life.createdChildren;
+        return stat == null ? 0 : stat.createdChildren;
     }
 
     /// Children that came and went, as ZooKeeper counts them.
@@ -325,7 +325,7 @@ public final class Znode {
 
     /// The owner as snapshots keep it, see [#restored].
     public long owner() {
-        return life == null ? 0 : life.owner;
+        return stat == null ? 0 : stat.owner;
     }
 
     /// The session whose end it ends with, or 0.

@@ -14,7 +14,7 @@ public final class ZnodePath {
     private ZnodePath() {}
 
     /// Whether a path is one: from the root, without empty or relative parts and without characters that no client takes.
-    public static boolean isGood(String path) {
+    public static boolean isValid(String path) {
         if (path.isEmpty() || path.charAt(0) != '/') {
             return false;
         }
@@ -24,7 +24,7 @@ public final class ZnodePath {
         for (int start = 1; start <= path.length(); ) {
             int end = path.indexOf('/', start);
             end = end < 0 ? path.length() : end;
-            if (!isGoodName(path, start, end)) {
+            if (!isValidName(path, start, end)) {
                 return false;
             }
             start = end + 1;
@@ -32,7 +32,7 @@ public final class ZnodePath {
         return true;
     }
 
-    private static boolean isGoodName(String path, int start, int end) {
+    private static boolean isValidName(String path, int start, int end) {
         int length = end - start;
         if (length == 0
                 || path.charAt(start) == '.'

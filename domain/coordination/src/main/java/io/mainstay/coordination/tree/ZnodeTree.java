@@ -16,15 +16,15 @@ public record ZnodeTree(Znode root, long zxid, long count, long dataBytes, long 
     /// The tree that a new cluster begins with: the root and what the tree itself keeps. Nobody made that, so it takes no numbers from sequential children.
     public static ZnodeTree empty() {
         TreeBuilder tree = new TreeBuilder();
-        tree.add(0, given(ZnodePath.ROOT));
-        tree.add(1, given(ZnodePath.SYSTEM));
-        tree.add(2, given(ZnodePath.CONFIG));
-        tree.add(2, given(ZnodePath.QUOTA));
-        return tree.tree(0);
+        tree.add(0, systemZnode(ZnodePath.ROOT));
+        tree.add(1, systemZnode(ZnodePath.SYSTEM));
+        tree.add(2, systemZnode(ZnodePath.CONFIG));
+        tree.add(2, systemZnode(ZnodePath.QUOTA));
+        return tree.build(0);
     }
 
-    private static Znode given(String path) {
-        return Znode.created(ZnodePath.name(path), new byte[0], AccessList.OPEN, 0, 0, 0);
+    private static Znode systemZnode(String path) {
+        return Znode.created(ZnodePath.name(path), new byte[0], ZnodeAcl.OPEN, 0, 0, 0);
     }
 
     /// The znode with exactly that path; none if the path is no good.
@@ -47,7 +47,7 @@ public record ZnodeTree(Znode root, long zxid, long count, long dataBytes, long 
     }
 
     /// Changes that lead here from an earlier tree which this one was not made from. Looks at every znode of both.
-    public List<TreeChange> since(ZnodeTree before) {
+    public List<TreeChange> changesSince(ZnodeTree before) {
         return TreeDifference.between(before, this);
     }
 

@@ -15,83 +15,83 @@ import java.util.function.Consumer;
 final class WatchTable {
 
     /// By path, in the order in which they were set.
-    private final Map<String, Map<Watcher, Watch>> byPath = new HashMap<>();
+    private final Map<String, Map<ZnodeWatcher, Watch>> byPath = new HashMap<>();
 
     /// The first of each chain.
-    private final Map<Watcher, Watch> chains = new HashMap<>();
+    private final Map<ZnodeWatcher, Watch> firstByWatcher = new HashMap<>();
 
     private int count;
-    private int recursive;
+    private int recursiveCount;
 
     private static final class Watch {
-        private final Watcher watcher;
+        private final ZnodeWatcher watcher;
         private final String path;
         private int kinds;
-        private @Nullable Watch before;
+        private @Nullable Watch previous;
         private @Nullable Watch next;
 
-        Watch(Watcher watcher, String path) {
+        Watch(ZnodeWatcher watcher, String path) {
             this.watcher = watcher;
             this.path = path;
         }
     }
 
     /// 0: it has no watch there.
-    int kinds(String path, Watcher watcher) {
-        Watch watch = at(path).get(watcher);
+    int kinds(String path, ZnodeWatcher watcher) {
+        Watch watch = watchesAt(path).get(watcher);
         return watch == null ? 0 : watch.kinds;
     }
 
-    private Map<Watcher, Watch> at(String path) {
+    private Map<ZnodeWatcher, Watch> watchesAt(String path) {
         return byPath.getOrDefault(path, Map.of());
     }
 
-    void add(String path, Watcher watcher, WatchKind kind) {
+    void add(String path, ZnodeWatcher watcher, WatchKind kind) {
         Watch watch =
                 byPath.computeIfAbsent(path, _ -> new LinkedHashMap<>(2))
-                        .computeIfAbsent(watcher, _ -> chained(new Watch(watcher, path)));
-        set(watch, watch.kinds | kind.bit);
+                        .computeIfAbsent(watcher, _ -> link(new Watch(watcher, path)));
+        setKinds(watch, watch.kinds | kind.bit);
     }
 
-    private Watch chained(Watch watch) {
-        Watch first = chains.put(watch.watcher, watch);
+    private Watch link(Watch watch) {
+        Watch first = firstByWatcher.put(watch.watcher, watch);
         if (first != null) {
             watch.next = first;
-            first.before = watch;
+            first.previous = watch;
         }
         count++;
         return watch;
     }
 
     /// A watch without a kind leaves its chain; the caller takes it from its path.
-    private void set(Watch watch, int kinds) {
+    private void setKinds(Watch watch, int kinds) {
         int bit = WatchKind.RECURSIVE.bit;
-        recursive += Integer.signum((kinds & bit) - (watch.kinds & bit));
+        recursiveCount += Integer.signum((kinds & bit) - (watch.kinds & bit));
         watch.kinds = kinds;
         if (kinds != 0) {
             return;
         }
         count--;
         if (watch.next != null) {
-            watch.next.before = watch.before;
+            watch.next.previous = watch.previous;
         }
-        if (watch.before != null) {
-            watch.before.next = watch.next;
+        if (watch.previous != null) {
+            watch.previous.next = watch.next;
         } else if (watch.next != null) {
-            chains.put(watch.watcher, watch.next);
+            firstByWatcher.put(watch.watcher, watch.next);
         } else {
-            chains.remove(watch.watcher);
+            firstByWatcher.remove(watch.watcher);
         }
     }
 
     /// Removes these kinds; false if the watcher had none of them there.
-    boolean remove(String path, Watcher watcher, int kinds) {
-        Map<Watcher, Watch> watches = at(path);
+    boolean remove(String path, ZnodeWatcher watcher, int kinds) {
+        Map<ZnodeWatcher, Watch> watches = watchesAt(path);
         Watch watch = watches.get(watcher);
         if (watch == null || (watch.kinds & kinds) == 0) {
             return false;
         }
-        set(watch, watch.kinds & ~kinds);
+        setKinds(watch, watch.kinds & ~kinds);
         if (watch.kinds == 0) {
             watches.remove(watcher);
         }
@@ -102,8 +102,8 @@ final class WatchTable {
     }
 
     /// Removes all watches of a watcher.
-    void remove(Watcher watcher) {
-        for (Watch watch = chains.get(watcher); watch != null; watch = watch.next) {
+    void remove(ZnodeWatcher watcher) {
+        for (Watch watch = firstByWatcher.get(watcher); watch != null; watch = watch.next) {
             remove(watch.path, watcher, watch.kinds);
         }
     }
@@ -112,30 +112,30 @@ final class WatchTable {
     ///
     /// @param over kinds that end with this
     /// @param tell does not change this table
-    void fire(String path, int wanted, int over, Consumer<Watcher> tell) {
-        Map<Watcher, Watch> watches = at(path);
-        int ended = 0;
+    void fire(String path, int matchingKinds, int oneShotKinds, Consumer<ZnodeWatcher> notifier) {
+        Map<ZnodeWatcher, Watch> watches = watchesAt(path);
+        int removedCount = 0;
         for (Watch watch : watches.values()) {
-            if ((watch.kinds & wanted) != 0) {
-                tell.accept(watch.watcher);
-                set(watch, watch.kinds & ~over);
-                ended += watch.kinds == 0 ? 1 : 0;
+            if ((watch.kinds & matchingKinds) != 0) {
+                notifier.accept(watch.watcher);
+                setKinds(watch, watch.kinds & ~oneShotKinds);
+                removedCount += watch.kinds == 0 ? 1 : 0;
             }
         }
-        if (ended == watches.size()) {
+        if (removedCount == watches.size()) {
             byPath.remove(path);
-        } else if (ended > 0) {
+        } else if (removedCount > 0) {
             watches.values().removeIf(watch -> watch.kinds == 0);
         }
     }
 
     boolean hasRecursive() {
-        return recursive > 0;
+        return recursiveCount > 0;
     }
 
     /// Those who watch exactly that path.
     int count(String path) {
-        return at(path).size();
+        return watchesAt(path).size();
     }
 
     /// One for each path and watcher.
@@ -144,14 +144,14 @@ final class WatchTable {
     }
 
     int watcherCount() {
-        return chains.size();
+        return firstByWatcher.size();
     }
 
     int pathCount() {
         return byPath.size();
     }
 
-    void forEach(BiConsumer<String, Watcher> action) {
+    void forEach(BiConsumer<String, ZnodeWatcher> action) {
         byPath.forEach(
                 (path, watches) -> watches.keySet().forEach(one -> action.accept(path, one)));
     }

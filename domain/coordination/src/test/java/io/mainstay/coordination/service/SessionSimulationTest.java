@@ -27,43 +27,43 @@ class SessionSimulationTest {
     private static final int CLIENTS = 5;
 
     @Test
-    void noSessionEndsBeforeItsClientMayKnow() {
-        Sessions sum = new Sessions();
+    void noSessionExpiresBeforeItsConfirmedTimeout() {
+        SessionWorkload sum = new SessionWorkload();
         SimulationRunner.run(
                 "domain/coordination SessionSimulationTest#noSessionEndsBeforeItsClientMayKnow",
                 5,
                 3,
                 () -> FaultMix.withGoodClocks(8_000, 100),
-                () -> new Sessions(sum));
-        assertThat(sum.handOvers).isGreaterThan(500);
+                () -> new SessionWorkload(sum));
+        assertThat(sum.grants).isGreaterThan(500);
     }
 
     @Test
-    void aNewLeaderEndsNobodysSession() {
-        Sessions sum = new Sessions();
+    void failoverExpiresNoSession() {
+        SessionWorkload sum = new SessionWorkload();
         SimulationRunner.run(
                 "domain/coordination SessionSimulationTest#aNewLeaderEndsNobodysSession",
                 3,
                 3,
                 () -> FaultMix.onlyNewLeaders(8_000, 400),
-                () -> new Sessions(sum));
+                () -> new SessionWorkload(sum));
         assertThat(sum.expired).isZero();
     }
 
-    private static final class Sessions implements SimWorkload {
+    private static final class SessionWorkload implements SimWorkload {
 
-        private final Sessions sum;
+        private final SessionWorkload sum;
         private final TreeMap<Integer, SimulatedTree> trees = new TreeMap<>();
-        private final List<SimulatedClient> clients = new ArrayList<>();
-        private int handOvers;
+        private final List<SimulatedSessionClient> clients = new ArrayList<>();
+        private int grants;
         private int expired;
-        private int answersBefore;
+        private int confirmationsBefore;
 
-        Sessions() {
+        SessionWorkload() {
             this.sum = this;
         }
 
-        Sessions(Sessions sum) {
+        SessionWorkload(SessionWorkload sum) {
             this.sum = sum;
         }
 
@@ -77,9 +77,9 @@ class SessionSimulationTest {
             trees.values().forEach(tree -> tree.started(host));
             if (clients.isEmpty()) {
                 for (SimulatedTree tree : trees.values()) {
-                    List<SimulatedClient> those = new ArrayList<>();
+                    List<SimulatedSessionClient> those = new ArrayList<>();
                     for (int i = 0; i < CLIENTS; i++) {
-                        those.add(new SimulatedClient(tree, those, host.random()));
+                        those.add(new SimulatedSessionClient(tree, those, host.random()));
                     }
                     clients.addAll(those);
                     those.forEach(client -> client.step(host.nanos(), host::scheduleExternal));
@@ -98,26 +98,26 @@ class SessionSimulationTest {
                     MachineId.COORDINATION,
                     CoordinationCommandCodec.LEVEL,
                     CoordinationCommandCodec.encode(
-                            new CoordinationCommand.Count("counter", random.nextInt(5) - 2)));
+                            new CoordinationCommand.AddToCounter("counter", random.nextInt(5) - 2)));
         }
 
-        private int answers() {
-            return clients.stream().mapToInt(client -> client.answers).sum();
+        private int confirmations() {
+            return clients.stream().mapToInt(client -> client.confirmations).sum();
         }
 
         @Override
         public void onHealed() {
-            answersBefore = answers();
+            confirmationsBefore = confirmations();
         }
 
         @Override
         public boolean isSettled() {
-            if (answers() < answersBefore + 20 * clients.size()) {
+            if (confirmations() < confirmationsBefore + 20 * clients.size()) {
                 return false;
             }
             for (SimulatedTree tree : trees.values()) {
-                require(tree.handOvers > 0, "nobody had the lock");
-                sum.handOvers += tree.handOvers;
+                require(tree.grants > 0, "nobody had the lock");
+                sum.grants += tree.grants;
             }
             sum.expired += clients.stream().mapToInt(client -> client.expired).sum();
             return true;
@@ -125,7 +125,7 @@ class SessionSimulationTest {
 
         @Override
         public String describePendingWork() {
-            return "%d answers".formatted(answers() - answersBefore);
+            return "%d answers".formatted(confirmations() - confirmationsBefore);
         }
     }
 }

@@ -4,7 +4,7 @@ import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.state.CoordinationMachine;
-import io.mainstay.coordination.watch.Watches;
+import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.question.PeerRpc;
 import io.mainstay.kernel.question.SimulatedRpcNetwork;
@@ -27,13 +27,13 @@ final class SimulatedTree {
     private final SimulatedRpcNetwork links = new SimulatedRpcNetwork();
 
     /// When the first node showed that a session is over.
-    private final Map<Long, Long> ends = new HashMap<>();
+    private final Map<Long, Long> sessionEndTimes = new HashMap<>();
 
     /// The highest version of the register that somebody was told, and the same of tokens.
     long version = -1;
 
     long token;
-    int handOvers;
+    int grants;
 
     SimulatedTree(int group) {
         this.group = group;
@@ -42,13 +42,13 @@ final class SimulatedTree {
     /// One life of a node.
     final class Node {
         final SimHost host;
-        final Watches watches = new Watches();
+        final WatchManager watches = new WatchManager();
         final CoordinationMachine machine = new CoordinationMachine(watches);
         private @Nullable CoordinationService service;
 
         private Node(SimHost host) {
             this.host = host;
-            machine.onSessionEnd(session -> ends.putIfAbsent(session, host.nanos()));
+            machine.onSessionEnd(session -> sessionEndTimes.putIfAbsent(session, host.nanos()));
         }
 
         CoordinationService service() {
@@ -86,22 +86,22 @@ final class SimulatedTree {
         }
     }
 
-    List<Node> living() {
+    List<Node> liveNodes() {
         return nodes.values().stream().filter(node -> node.host.isAlive()).toList();
     }
 
     /// A client was promised that its session lives for its whole time after `asked`.
-    void promised(long session, long asked) {
-        Long end = ends.get(session);
+    void checkConfirmation(long session, long requestedAt) {
+        Long end = sessionEndTimes.get(session);
         require(
-                end == null || end >= asked + SESSION_MS * MS,
+                end == null || end >= requestedAt + SESSION_MS * MS,
                 "a client was promised session %x at %d, and it ended at %d",
                 session,
-                asked,
+                requestedAt,
                 end);
     }
 
     boolean hasEnded(long session) {
-        return ends.containsKey(session);
+        return sessionEndTimes.containsKey(session);
     }
 }

@@ -1,10 +1,10 @@
 package io.mainstay.coordination.state;
 
 import io.mainstay.common.Check;
-import io.mainstay.coordination.api.Change;
+import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.LockView;
-import io.mainstay.coordination.api.LockView.Holding;
+import io.mainstay.coordination.api.LockView.Holder;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.tree.TreeChange;
@@ -27,21 +27,21 @@ import java.util.random.RandomGenerator;
 class CoordinationSimulationTest {
 
     @Test
-    void threeMembersAgreeUnderEveryFault() {
+    void threeReplicasAgreeUnderEveryFault() {
         SimulationRunner.run(
                 "domain/coordination CoordinationSimulationTest#threeMembersAgreeUnderEveryFault",
                 3,
-                Clients::new);
+                ClientWorkload::new);
     }
 
-    private static final class Clients implements SimWorkload {
+    private static final class ClientWorkload implements SimWorkload {
 
         /// Sessions are named by their zxid, and about as many were given as there were commands.
         private static final int ZXIDS = 400;
 
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {
-            Rules rules = new Rules();
+            Invariants rules = new Invariants();
             CoordinationMachine machine = new CoordinationMachine(rules::changed);
             rules.machine = machine;
             return List.of(machine);
@@ -82,23 +82,23 @@ class CoordinationSimulationTest {
                 case 7 ->
                         new CoordinationCommand.Release(
                                 session(random), "lock" + random.nextInt(2), "one");
-                case 8 -> new CoordinationCommand.Count("counter", random.nextInt(5) - 2);
+                case 8 -> new CoordinationCommand.AddToCounter("counter", random.nextInt(5) - 2);
                 default -> write(random);
             };
         }
 
         private static CoordinationCommand write(RandomGenerator random) {
-            List<Change> changes = new ArrayList<>();
+            List<ZnodeChange> changes = new ArrayList<>();
             for (int i = random.nextInt(3); i >= 0; i--) {
-                changes.add(History.change(random));
+                changes.add(RandomCoordinationCommands.change(random));
             }
             return new CoordinationCommand.Write(
-                    random.nextBoolean() ? 0 : session(random), 1, List.of(History.ANN), changes);
+                    random.nextBoolean() ? 0 : session(random), 1, List.of(RandomCoordinationCommands.ANN), changes);
         }
     }
 
     /// What every member's state keeps to whatever happens.
-    private static final class Rules {
+    private static final class Invariants {
 
         private static final int LOOKS = 16;
 
@@ -122,16 +122,16 @@ class CoordinationSimulationTest {
                                         "%s outlived its session",
                                         path));
             }
-            machine.locks().values().forEach(this::look);
+            machine.locks().values().forEach(this::checkLock);
         }
 
-        private void look(LockView lock) {
+        private void checkLock(LockView lock) {
             long permits = 0;
-            for (Holding one : lock.held()) {
+            for (Holder one : lock.held()) {
                 permits += one.permits();
             }
-            Check.that(permits <= lock.of(), "%s was given to too many", lock.name());
-            if (permits == lock.of() && lock.held().size() == 1) {
+            Check.that(permits <= lock.totalPermits(), "%s was given to too many", lock.name());
+            if (permits == lock.totalPermits() && lock.held().size() == 1) {
                 long token = lock.held().getFirst().token();
                 Check.that(
                         token >= tokens.getOrDefault(lock.name(), 0L),

@@ -2,8 +2,8 @@ package io.mainstay.coordination.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.coordination.api.Change;
-import io.mainstay.coordination.api.ChangeResult;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.ZnodeTree;
@@ -32,10 +32,10 @@ class DeepTreeTest {
     private static void exercise() {
         AtomicReference<ZnodeTree> shown = new AtomicReference<>(ZnodeTree.empty());
         CoordinationMachine machine = new CoordinationMachine((tree, changes) -> shown.set(tree));
-        Client client = new Client(machine);
+        MachineTestSession client = new MachineTestSession(machine);
         for (int depth = 1; depth <= DEPTH; depth++) {
             assertThat(client.create("/a".repeat(depth), CreateMode.CONTAINER))
-                    .isInstanceOf(ChangeResult.Created.class);
+                    .isInstanceOf(ZnodeChangeResult.Created.class);
         }
         machine.publish(1);
         ZnodeTree deep = shown.get();
@@ -43,13 +43,13 @@ class DeepTreeTest {
         List<String> walked = new ArrayList<>();
         deep.walk("/a", (path, node) -> walked.add(path));
         assertThat(walked).hasSize(DEPTH).endsWith(leaf);
-        assertThat(deep.since(ZnodeTree.empty())).hasSize(DEPTH);
-        assertThat(ZnodeTree.empty().since(deep).stream().map(TreeChange::path).toList())
+        assertThat(deep.changesSince(ZnodeTree.empty())).hasSize(DEPTH);
+        assertThat(ZnodeTree.empty().changesSince(deep).stream().map(TreeChange::path).toList())
                 .isEqualTo(walked.reversed());
 
-        client.one(new Change.SetData(leaf, new byte[1], -1));
+        client.writeOne(new ZnodeChange.SetData(leaf, new byte[1], -1));
         machine.publish(2);
-        assertThat(shown.get().since(deep).stream().map(TreeChange::path)).containsExactly(leaf);
+        assertThat(shown.get().changesSince(deep).stream().map(TreeChange::path)).containsExactly(leaf);
 
         ByteBuffer snapshot = ByteBuffer.allocate(1 << 20);
         machine.snapshot(snapshot::put);

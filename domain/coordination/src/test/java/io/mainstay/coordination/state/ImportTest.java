@@ -2,7 +2,7 @@ package io.mainstay.coordination.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.coordination.api.ChangeResult;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.ImportOutcome;
 import io.mainstay.coordination.api.ImportedZnode;
@@ -19,30 +19,30 @@ class ImportTest {
     private static final long SOURCE_ZXID = 7L << 32;
 
     private final CoordinationMachine machine = new CoordinationMachine((tree, changes) -> {});
-    private final Client client = new Client(machine);
+    private final MachineTestSession client = new MachineTestSession(machine);
 
     private static ImportedZnode znode(String path, long owner, int childrenCreated) {
         return new ImportedZnode(
                 path,
                 new byte[2],
-                Client.OPEN,
+                MachineTestSession.OPEN,
                 owner,
                 new Znode.Stamps(1, 2, 3, 4, 5),
                 new Znode.Versions(6, 7, childrenCreated));
     }
 
     private Object imports(ImportedZnode... znodes) {
-        return Client.apply(machine, 0, new Import(SOURCE_ZXID, List.of(znodes)));
+        return MachineTestSession.apply(machine, 0, new Import(SOURCE_ZXID, List.of(znodes)));
     }
 
-    private ChangeResult.Created nextOf(String parent) {
-        return (ChangeResult.Created) client.create(parent + "/", CreateMode.PERSISTENT_SEQUENTIAL);
+    private ZnodeChangeResult.Created nextOf(String parent) {
+        return (ZnodeChangeResult.Created) client.create(parent + "/", CreateMode.PERSISTENT_SEQUENTIAL);
     }
 
     @Test
     void sequenceCountersAndZxidsContinueAndNeverGoBack() {
         imports(znode("/q", 0, 50), znode("/q/child", 0, 0));
-        ChangeResult.Created next = nextOf("/q");
+        ZnodeChangeResult.Created next = nextOf("/q");
         assertThat(next.path()).isEqualTo("/q/0000000050");
         assertThat(next.node().czxid()).isGreaterThan(SOURCE_ZXID);
         imports(znode("/q", 0, 10));
@@ -78,8 +78,8 @@ class ImportTest {
         CoordinationMachine restored = new CoordinationMachine((tree, changes) -> {});
         restored.restore(machine.writtenVersion(), snapshot.flip());
         assertThat(restored.digest()).isEqualTo(machine.digest());
-        assertThat(machine.passed(100, true, "", 9))
+        assertThat(machine.findExpired(100, true, "", 9))
                 .containsExactly("/becomes", "/ttl")
-                .isEqualTo(restored.passed(100, true, "", 9));
+                .isEqualTo(restored.findExpired(100, true, "", 9));
     }
 }

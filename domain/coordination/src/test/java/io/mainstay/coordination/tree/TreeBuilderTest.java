@@ -12,18 +12,18 @@ import java.util.Random;
 class TreeBuilderTest {
 
     private static Znode node(String name) {
-        return Znode.created(name, null, AccessList.OPEN, 0, 0, 0);
+        return Znode.created(name, null, ZnodeAcl.OPEN, 0, 0, 0);
     }
 
     @Test
-    void aTreeIsMadeAgainFromItsWalk() {
+    void treeIsRebuiltFromItsWalk() {
         Random random = new Random(1);
         TreeEdit edit = new TreeEdit(ZnodeTree.empty(), 7, 1_000);
         List<String> paths = new ArrayList<>(List.of(ZnodePath.ROOT));
         for (int i = 0; i < 3_000; i++) {
             String parent = paths.get(random.nextInt(i % 2 == 0 ? 1 : paths.size()));
             paths.add(ZnodePath.child(parent, (i % 3 == 0 ? "節" : "n") + i));
-            edit.create(paths.getLast(), new byte[random.nextInt(5)], AccessList.OPEN, 0);
+            edit.create(paths.getLast(), new byte[random.nextInt(5)], ZnodeAcl.OPEN, 0);
         }
         ZnodeTree before = edit.tree();
         TreeBuilder builder = new TreeBuilder();
@@ -31,18 +31,18 @@ class TreeBuilderTest {
                 ZnodePath.ROOT,
                 (path, node) -> {
                     int depth = path.length() == 1 ? 0 : path.split("/", -1).length - 1;
-                    assertThat(builder.add(depth, node.with(Children.NONE))).isEqualTo(path);
+                    assertThat(builder.add(depth, node.with(ZnodeChildren.NONE))).isEqualTo(path);
                 });
-        ZnodeTree after = builder.tree(before.zxid());
+        ZnodeTree after = builder.build(before.zxid());
 
-        assertThat(after.since(before)).isEmpty();
+        assertThat(after.changesSince(before)).isEmpty();
         assertThat(List.of(after.count(), after.dataBytes(), after.digest()))
                 .containsExactly(before.count(), before.dataBytes(), before.digest());
         assertThat(paths).allMatch(path -> after.find(path) != null);
     }
 
     @Test
-    void aZnodeOutOfItsPlaceIsRefused() {
+    void misplacedZnodeIsRejected() {
         TreeBuilder builder = new TreeBuilder();
         assertThatThrownBy(() -> builder.add(1, node("a"))).hasMessageContaining("out of place");
         builder.add(0, node(""));

@@ -32,14 +32,14 @@ class TreeCursorTest {
         TreeSet<String> model = new TreeSet<>(ORDER);
         model.addAll(List.of("/", ZnodePath.SYSTEM, ZnodePath.CONFIG, ZnodePath.QUOTA, "/a"));
         TreeEdit edit = new TreeEdit(ZnodeTree.empty(), 1, 0);
-        edit.create("/a", null, AccessList.OPEN, 0);
+        edit.create("/a", null, ZnodeAcl.OPEN, 0);
         List<String> parents = new ArrayList<>(List.of("/a"));
         for (int i = 0; i < 600; i++) {
             String parent =
                     random.nextBoolean() ? "/a" : parents.get(random.nextInt(parents.size()));
             String path = parent + "/" + random.nextInt(400) + (i % 3 == 0 ? "-" : "");
             if (model.add(path)) {
-                edit.create(path, null, AccessList.OPEN, 0);
+                edit.create(path, null, ZnodeAcl.OPEN, 0);
                 parents.add(path);
             }
         }

@@ -11,12 +11,12 @@ import java.util.Arrays;
 class ZnodeTest {
 
     private static Znode created(String name, byte[] data) {
-        return Znode.created(name, data, AccessList.OPEN, 0, 7, 70);
+        return Znode.created(name, data, ZnodeAcl.OPEN, 0, 7, 70);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "lock-0000000001", "größe", "節點", "𝄞", "a\u00ff\u0100"})
-    void namesAndDataStayApart(String name) {
+    void nameAndDataRoundTripSeparately(String name) {
         Znode node = created(name, new byte[] {1, 2, 3});
         for (Znode each : new Znode[] {node, node.withData(new byte[] {4}, 1, 8, 80)}) {
             assertThat(each.name()).isEqualTo(name);
@@ -33,28 +33,28 @@ class ZnodeTest {
     }
 
     @Test
-    void whatHappensToOneLeavesTheRestAsItWas() {
+    void updatingOneFieldKeepsTheOthers() {
         Znode node = created("a", null);
         assertThat(node.mzxid()).isEqualTo(7);
         assertThat(node.pzxid()).isEqualTo(7);
         assertThat(node.mtimeMs()).isEqualTo(70);
         assertThat(node.owner()).isZero();
-        Znode parent = node.withCreated(created("b", null), 8).withCreated(created("c", null), 9);
+        Znode parent = node.withChildCreated(created("b", null), 8).withChildCreated(created("c", null), 9);
         Znode changed =
                 parent.withData(new byte[2], 1, 10, 100)
-                        .withAccess(AccessList.OPEN, 1)
-                        .withDeleted("b", 11);
+                        .withAcl(ZnodeAcl.OPEN, 1)
+                        .withChildDeleted("b", 11);
         assertThat(changed.czxid()).isEqualTo(7);
         assertThat(changed.ctimeMs()).isEqualTo(70);
         assertThat(changed.mzxid()).isEqualTo(10);
         assertThat(changed.mtimeMs()).isEqualTo(100);
         assertThat(changed.pzxid()).isEqualTo(11);
         assertThat(changed.version()).isEqualTo(1);
-        assertThat(changed.accessVersion()).isEqualTo(1);
+        assertThat(changed.aclVersion()).isEqualTo(1);
         assertThat(changed.createdChildren()).isEqualTo(2);
         assertThat(changed.childVersion()).isEqualTo(3);
         assertThat(changed.dataLength()).isEqualTo(2);
-        assertThat(Znode.created("e", null, AccessList.OPEN, 4711, 7, 70).session())
+        assertThat(Znode.created("e", null, ZnodeAcl.OPEN, 4711, 7, 70).session())
                 .isEqualTo(4711);
     }
 }

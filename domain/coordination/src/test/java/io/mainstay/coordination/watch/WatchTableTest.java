@@ -19,14 +19,14 @@ class WatchTableTest {
     private final WatchTable table = new WatchTable();
     private final Map<Key, Integer> model = new LinkedHashMap<>();
 
-    private record Numbered(int number) implements Watcher {
+    private record Numbered(int number) implements ZnodeWatcher {
         @Override
-        public void changed(WatchEvent event) {
+        public void onEvent(WatchEvent event) {
             throw new AssertionError("the table tells nobody by itself");
         }
     }
 
-    private record Key(String path, Watcher watcher) {}
+    private record Key(String path, ZnodeWatcher watcher) {}
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
@@ -64,17 +64,17 @@ class WatchTableTest {
     }
 
     /// Who came first is told first.
-    private void fire(String path, int wanted, int over) {
-        List<Watcher> told = new ArrayList<>();
-        table.fire(path, wanted, over, told::add);
+    private void fire(String path, int matchingKinds, int oneShotKinds) {
+        List<ZnodeWatcher> told = new ArrayList<>();
+        table.fire(path, matchingKinds, oneShotKinds, told::add);
         List<Key> due =
                 model.entrySet().stream()
                         .filter(one -> one.getKey().path().equals(path))
-                        .filter(one -> (one.getValue() & wanted) != 0)
+                        .filter(one -> (one.getValue() & matchingKinds) != 0)
                         .map(Map.Entry::getKey)
                         .toList();
         assertThat(told).isEqualTo(due.stream().map(Key::watcher).toList());
-        due.forEach(key -> model.computeIfPresent(key, (_, had) -> had & ~over));
+        due.forEach(key -> model.computeIfPresent(key, (_, had) -> had & ~oneShotKinds));
     }
 
     private void compare() {

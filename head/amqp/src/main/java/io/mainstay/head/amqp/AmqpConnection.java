@@ -78,12 +78,12 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public void addTo(ChannelPipeline pipeline) {
+    public void addHandlers(ChannelPipeline pipeline) {
         pipeline.addLast(decoder, this);
     }
 
     @Override
-    public void goodbye() {
+    public void onShutdown() {
         close(
                 ReplyCode.CONNECTION_FORCED,
                 "CONNECTION_FORCED - broker forced connection closure with reason 'shutdown'",

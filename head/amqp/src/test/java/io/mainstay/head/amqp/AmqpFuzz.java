@@ -84,7 +84,7 @@ public final class AmqpFuzz {
                         HalfMessageStore.NONE);
         AmqpConnection connection = new AmqpConnection(shared, false);
         LocalChannel channel = new LocalChannel();
-        connection.addTo(channel.pipeline());
+        connection.addHandlers(channel.pipeline());
         try {
             for (byte[] part : OPENING) {
                 send(channel, Unpooled.wrappedBuffer(part));

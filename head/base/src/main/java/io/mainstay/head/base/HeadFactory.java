@@ -34,13 +34,13 @@ public interface HeadFactory {
 
     /// Whether the node starts without this head where another program has its port, as long as nobody has set one of the port's keys: it came with a later release, and
     /// who ran a node beside that program before still can.
-    default boolean yields() {
+    default boolean toleratesPortConflict() {
         return false;
     }
 
     /// Whether that holds for these values.
     default boolean yields(SettingValues values) {
-        return yields()
+        return toleratesPortConflict()
                 && ports().stream()
                         .noneMatch(
                                 port ->

@@ -13,8 +13,8 @@ public interface ServerCommands {
 
     /// @param name full, or the word of four letters
     /// @return values as texts, numbers, booleans, lists and maps; `null`: there is no such command
-    @Nullable Map<String, @Nullable Object> answer(String name);
+    @Nullable Map<String, @Nullable Object> execute(String name);
 
     /// Address of the client that has a session at this node; empty: there is none.
-    String client(long session);
+    String clientAddress(long session);
 }

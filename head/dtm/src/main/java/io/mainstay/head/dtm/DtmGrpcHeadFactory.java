@@ -38,7 +38,7 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean yields() {
+    public boolean toleratesPortConflict() {
         return true;
     }
 

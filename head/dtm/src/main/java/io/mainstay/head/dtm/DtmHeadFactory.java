@@ -84,7 +84,7 @@ public final class DtmHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean yields() {
+    public boolean toleratesPortConflict() {
         return true;
     }
 

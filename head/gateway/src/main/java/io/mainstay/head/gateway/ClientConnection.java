@@ -80,7 +80,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public void addTo(ChannelPipeline pipeline) {
+    public void addHandlers(ChannelPipeline pipeline) {
         secure = pipeline.get(SslHandler.class) != null || pipeline.get(SniHandler.class) != null;
         pipeline.addLast(this);
     }
@@ -98,7 +98,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public void goodbye() {
+    public void onShutdown() {
         ending = true;
         if (context().isRemoved()) {
             // HTTP/2's own goodbye is that of its codec.

@@ -100,7 +100,7 @@ public final class GatewayHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean yields() {
+    public boolean toleratesPortConflict() {
         return true;
     }
 

@@ -1,13 +1,13 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.coordination.api.Change;
-import io.mainstay.coordination.api.ChangeResult;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.WriteOutcome;
 import io.mainstay.coordination.tree.Acl;
-import io.mainstay.coordination.tree.Identity;
+import io.mainstay.coordination.tree.AclIdentity;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +22,11 @@ final class GatewayNodes {
 
     static final String ROOT = "/mainstay/gateway";
 
-    static final List<Identity> OPERATOR = List.of(Identity.SUPER);
+    static final List<AclIdentity> OPERATOR = List.of(AclIdentity.SUPER);
 
     /// They are for gateways, not for clients of ZooKeeper: no password has this digest.
     static final List<Acl> NOBODY =
-            List.of(new Acl(Acl.ALL, new Identity("digest", "gateway:none")));
+            List.of(new Acl(Acl.ALL, new AclIdentity("digest", "gateway:none")));
 
     private GatewayNodes() {}
 
@@ -44,8 +44,8 @@ final class GatewayNodes {
 
     static @Nullable CoordinationError error(WriteOutcome outcome) {
         return outcome.results().stream()
-                .filter(ChangeResult.Failed.class::isInstance)
-                .map(failed -> ((ChangeResult.Failed) failed).error())
+                .filter(ZnodeChangeResult.Failed.class::isInstance)
+                .map(failed -> ((ZnodeChangeResult.Failed) failed).error())
                 .findFirst()
                 .orElse(null);
     }
@@ -61,7 +61,7 @@ final class GatewayNodes {
                 0,
                 0,
                 OPERATOR,
-                List.of(new Change.Create(path, null, NOBODY, CreateMode.PERSISTENT, 0)),
+                List.of(new ZnodeChange.Create(path, null, NOBODY, CreateMode.PERSISTENT, 0)),
                 _ -> {
                     if (end < 0) {
                         then.run();

@@ -2,7 +2,7 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.coordination.api.Change;
+import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
@@ -90,11 +90,11 @@ final class StoredBudgets implements Budgets {
             return;
         }
         byte[] rest = new Bucket(bucket.thousandths - taken * 1_000, bucket.atMs).bytes();
-        Change change =
+        ZnodeChange change =
                 node == null
-                        ? new Change.Create(
+                        ? new ZnodeChange.Create(
                                 path, rest, GatewayNodes.NOBODY, CreateMode.TTL, ttlMs(rate, burst))
-                        : new Change.SetData(path, rest, node.version());
+                        : new ZnodeChange.SetData(path, rest, node.version());
         Runnable again = () -> take(path, rate, burst, wanted, tries + 1, got);
         coordination.write(
                 0,

@@ -2,7 +2,7 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.coordination.api.Change;
+import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
@@ -105,7 +105,7 @@ final class StoredReplies implements Replies {
                 0,
                 GatewayNodes.OPERATOR,
                 List.of(
-                        new Change.Create(
+                        new ZnodeChange.Create(
                                 path(id),
                                 new Entry(fingerprint, null).bytes(),
                                 GatewayNodes.NOBODY,
@@ -158,16 +158,16 @@ final class StoredReplies implements Replies {
     public void keep(String id, String fingerprint, Answer answer) {
         write(
                 id,
-                new Change.SetData(path(id), new Entry(fingerprint, answer).bytes(), -1),
+                new ZnodeChange.SetData(path(id), new Entry(fingerprint, answer).bytes(), -1),
                 "keep the answer");
     }
 
     @Override
     public void release(String id) {
-        write(id, new Change.Delete(path(id), -1), "give the key free");
+        write(id, new ZnodeChange.Delete(path(id), -1), "give the key free");
     }
 
-    private void write(String id, Change change, String what) {
+    private void write(String id, ZnodeChange change, String what) {
         coordination.write(
                 0,
                 0,

@@ -1,7 +1,7 @@
 package io.mainstay.head.http;
 
 import io.mainstay.access.api.AccessControl;
-import io.mainstay.coordination.api.Trees;
+import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.head.base.ClusterStatus;
 import io.mainstay.head.base.Definitions;
@@ -62,7 +62,7 @@ public record AdminServices(
         @Nullable TopicStore logs,
         @Nullable ConsumerGroupAdmin groups,
         @Nullable ClusterStatus cluster,
-        @Nullable Trees trees,
+        @Nullable CoordinationTrees trees,
         Supplier<@Nullable ServerCommands> serverCommands) {
 
     /// What the node remembers.

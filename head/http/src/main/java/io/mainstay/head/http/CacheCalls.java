@@ -1,7 +1,7 @@
 package io.mainstay.head.http;
 
-import io.mainstay.coordination.api.Caches;
-import io.mainstay.coordination.api.Caches.Found;
+import io.mainstay.coordination.api.SharedCaches;
+import io.mainstay.coordination.api.SharedCaches.LookupResult;
 import io.mainstay.coordination.api.Coordination;
 import io.vertx.core.http.HttpMethod;
 
@@ -17,7 +17,7 @@ import java.util.Map;
 final class CacheCalls {
 
     /// JSON may write a character in six.
-    private static final int BODY_BYTES = 6 * Caches.MOST_BYTES;
+    private static final int BODY_BYTES = 6 * SharedCaches.MAX_VALUE_BYTES;
 
     private static final int SMALL_BODY_BYTES = 1 << 10;
     private static final int USUAL_TTL_MS = 600_000;
@@ -48,7 +48,7 @@ final class CacheCalls {
         return body.number(
                 "ttlMs",
                 1_000,
-                (int) Math.min(Integer.MAX_VALUE, Caches.MOST_TTL_MS),
+                (int) Math.min(Integer.MAX_VALUE, SharedCaches.MAX_TTL_MS),
                 USUAL_TTL_MS);
     }
 
@@ -59,11 +59,11 @@ final class CacheCalls {
     }
 
     private static void peek(AdminRequest request, Coordination coordination) {
-        Found.Text found = coordination.caches().peek(request.name(0), request.name(1));
+        LookupResult.Hit found = coordination.caches().peek(request.name(0), request.name(1));
         if (found == null) {
             request.error(404, "not-cached", "the cache does not have it", "");
         } else {
-            value(request, found.text());
+            value(request, found.value());
         }
     }
 
@@ -71,8 +71,8 @@ final class CacheCalls {
         request.body(
                 SMALL_BODY_BYTES,
                 body -> {
-                    Caches.Wish wish =
-                            new Caches.Wish(
+                    SharedCaches.LookupRequest wish =
+                            new SharedCaches.LookupRequest(
                                     request.name(0),
                                     request.name(1),
                                     ttl(body),
@@ -81,18 +81,18 @@ final class CacheCalls {
                     body.noOthers();
                     coordination
                             .caches()
-                            .find(wish, request.onLoop(found -> found(request, found)));
+                            .lookup(wish, request.onLoop(found -> found(request, found)));
                 });
     }
 
-    private static void found(AdminRequest request, Found found) {
+    private static void found(AdminRequest request, LookupResult found) {
         switch (found) {
-            case Found.Text(String text) -> value(request, text);
-            case Found.Missing(long token) -> request.answer(200, Map.of("load", "" + token));
-            case Found.Busy _ ->
+            case LookupResult.Hit(String text) -> value(request, text);
+            case LookupResult.Miss(long token) -> request.answer(200, Map.of("load", "" + token));
+            case LookupResult.Busy _ ->
                     request.error(
                             409, "still-loading", "somebody else makes it at this moment", "");
-            case Found.Unknown(String why) -> request.error(503, "UNAVAILABLE", why, "");
+            case LookupResult.Unavailable(String why) -> request.error(503, "UNAVAILABLE", why, "");
         }
     }
 
@@ -116,11 +116,11 @@ final class CacheCalls {
                     int ttlMs = ttl(body);
                     body.noOthers();
                     if (text != null
-                            && text.getBytes(StandardCharsets.UTF_8).length > Caches.MOST_BYTES) {
+                            && text.getBytes(StandardCharsets.UTF_8).length > SharedCaches.MAX_VALUE_BYTES) {
                         throw new BadRequestException(
                                 "value",
                                 "the value is too long",
-                                "up to %d bytes".formatted(Caches.MOST_BYTES));
+                                "up to %d bytes".formatted(SharedCaches.MAX_VALUE_BYTES));
                     }
                     coordination
                             .caches()
@@ -138,7 +138,7 @@ final class CacheCalls {
     private static void remove(AdminRequest request, Coordination coordination)
             throws BadRequestException {
         long token = token(request.query("load", ""));
-        Caches caches = coordination.caches();
+        SharedCaches caches = coordination.caches();
         if (token == 0) {
             caches.remove(
                     request.name(0),

@@ -51,7 +51,7 @@ final class ClientSessionCalls {
         fields.put("timeoutMs", session.timeoutMs());
         fields.put("connections", session.generation());
         ServerCommands known = clients.get();
-        fields.put("client", known == null ? "" : known.client(session.id()));
+        fields.put("client", known == null ? "" : known.clientAddress(session.id()));
         return fields;
     }
 

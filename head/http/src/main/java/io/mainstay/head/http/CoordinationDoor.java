@@ -1,7 +1,7 @@
 package io.mainstay.head.http;
 
 import io.mainstay.coordination.api.Coordination;
-import io.mainstay.coordination.api.Trees;
+import io.mainstay.coordination.api.CoordinationTrees;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// What the calls on coordination share: which tree they mean.
 ///
 /// @param trees `null`: this node serves none
-record CoordinationDoor(@Nullable Trees trees) {
+record CoordinationDoor(@Nullable CoordinationTrees trees) {
 
     static final String PATH = "/api/v1/coordination/";
 
@@ -25,7 +25,7 @@ record CoordinationDoor(@Nullable Trees trees) {
                 PATH + path,
                 right,
                 request -> {
-                    int number = request.query("tree", Trees.USUAL, Trees.MOST);
+                    int number = request.query("tree", CoordinationTrees.DEFAULT_TREE, CoordinationTrees.MAX_TREES);
                     Coordination coordination = trees == null ? null : trees.tree(number);
                     if (coordination == null) {
                         request.error(503, "coordination", "this node serves no znodes", "");

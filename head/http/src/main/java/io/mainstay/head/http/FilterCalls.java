@@ -1,7 +1,7 @@
 package io.mainstay.head.http;
 
 import io.mainstay.coordination.api.Coordination;
-import io.mainstay.coordination.api.Filters;
+import io.mainstay.coordination.api.BloomFilters;
 import io.vertx.core.http.HttpMethod;
 
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class FilterCalls {
 
     private static void list(AdminRequest request, Coordination coordination) {
         List<Map<String, Object>> items = new ArrayList<>();
-        coordination.filters().added().forEach((name, added) -> items.add(fields(name, added)));
+        coordination.filters().addCounts().forEach((name, added) -> items.add(fields(name, added)));
         request.answer(200, Map.of("items", items));
     }
 
@@ -42,13 +42,13 @@ final class FilterCalls {
                 body -> {
                     List<String> keys = body.textList("add");
                     int expected =
-                            body.number("expected", 1, Filters.MOST_EXPECTED, USUAL_EXPECTED);
+                            body.number("expected", 1, BloomFilters.MAX_EXPECTED_KEYS, USUAL_EXPECTED);
                     body.noOthers();
-                    if (keys == null || keys.size() > Filters.MOST_KEYS) {
+                    if (keys == null || keys.size() > BloomFilters.MAX_KEYS_PER_CALL) {
                         throw new BadRequestException(
                                 "add",
                                 "'add' names the keys",
-                                "a list of up to %d texts".formatted(Filters.MOST_KEYS));
+                                "a list of up to %d texts".formatted(BloomFilters.MAX_KEYS_PER_CALL));
                     }
                     String name = request.name(0);
                     coordination
@@ -75,7 +75,7 @@ final class FilterCalls {
 
     private static void ask(AdminRequest request, Coordination coordination)
             throws BadRequestException {
-        boolean may = coordination.filters().mayHave(request.name(0), request.query("key", ""));
+        boolean may = coordination.filters().mightContain(request.name(0), request.query("key", ""));
         request.answer(200, Map.of("mayHave", may));
     }
 

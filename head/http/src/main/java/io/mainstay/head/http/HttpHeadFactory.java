@@ -6,7 +6,7 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.console.ConsolePage;
-import io.mainstay.coordination.api.Trees;
+import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.head.base.ClusterStatus;
 import io.mainstay.head.base.Definitions;
@@ -102,7 +102,7 @@ public final class HttpHeadFactory implements HeadFactory {
                         services.find(TopicStore.class).orElse(null),
                         services.find(ConsumerGroupAdmin.class).orElse(null),
                         services.find(ClusterStatus.class).orElse(null),
-                        services.find(Trees.class).orElse(null),
+                        services.find(CoordinationTrees.class).orElse(null),
                         () -> services.find(ServerCommands.class).orElse(null));
         return HttpHead.start(
                 WebServerConfig.of(context, PORT),

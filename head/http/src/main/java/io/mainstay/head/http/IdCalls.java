@@ -2,7 +2,7 @@ package io.mainstay.head.http;
 
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.IdSpan;
-import io.mainstay.coordination.api.Ids;
+import io.mainstay.coordination.api.IdAllocator;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -23,15 +23,15 @@ final class IdCalls {
 
     /// Some ids as texts, since JSON's numbers are too short for them in many languages; or a stretch for who makes them without asking.
     private static void make(AdminRequest request, Coordination coordination) {
-        Ids here = coordination.ids();
+        IdAllocator here = coordination.ids();
         request.body(
                 BODY_BYTES,
                 body -> {
                     int spanMs = body.number("spanMs", 0, MOST_SPAN_MS, 0);
-                    int count = body.number("count", 1, Ids.MOST, 1);
+                    int count = body.number("count", 1, IdAllocator.MAX_IDS_PER_CALL, 1);
                     body.noOthers();
                     if (spanMs > 0) {
-                        here.span(spanMs, request.onLoop(span -> spanned(request, span)));
+                        here.reserveSpan(spanMs, request.onLoop(span -> spanned(request, span)));
                     } else {
                         here.next(count, request.onLoop(made -> made(request, made)));
                     }

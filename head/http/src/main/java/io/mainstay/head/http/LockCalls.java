@@ -4,7 +4,7 @@ import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.LockView;
-import io.mainstay.coordination.api.LockView.Holding;
+import io.mainstay.coordination.api.LockView.Holder;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.vertx.core.http.HttpMethod;
 
@@ -49,7 +49,7 @@ final class LockCalls {
                 body -> {
                     int timeoutMs = body.number("timeoutMs", 1, MOST_SESSION_MS, USUAL_SESSION_MS);
                     body.noOthers();
-                    coordination.open(
+                    coordination.openSession(
                             timeoutMs, request.onLoop(outcome -> begun(request, outcome)));
                 });
     }
@@ -74,7 +74,7 @@ final class LockCalls {
                 coordination,
                 request.name(0),
                 key ->
-                        coordination.beat(
+                        coordination.heartbeat(
                                 key.session(), request.onLoop(lives -> beaten(request, lives))));
     }
 
@@ -96,7 +96,7 @@ final class LockCalls {
                 coordination,
                 request.name(0),
                 key ->
-                        coordination.end(
+                        coordination.terminateSession(
                                 key.session(),
                                 request.onLoop(ended -> request.answer(200, Map.of()))));
     }
@@ -113,14 +113,14 @@ final class LockCalls {
     private static Map<String, Object> fields(LockView lock) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("name", lock.name());
-        fields.put("of", lock.of());
+        fields.put("of", lock.totalPermits());
         fields.put("held", lock.held().stream().map(LockCalls::fields).toList());
         fields.put("waiting", lock.waiting().stream().map(LockCalls::fields).toList());
-        fields.put("changed", lock.changed());
+        fields.put("changed", lock.lastChangeToken());
         return fields;
     }
 
-    private static Map<String, Object> fields(Holding one) {
+    private static Map<String, Object> fields(Holder one) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("holder", one.holder());
         fields.put("session", "0x" + Long.toHexString(one.session()));
@@ -150,7 +150,7 @@ final class LockCalls {
 
     /// @param after token of the last change that is known; below 0: whatever there is
     static boolean changedAfter(@Nullable LockView lock, long after) {
-        return after < 0 || (lock == null ? after > 0 : lock.changed() > after);
+        return after < 0 || (lock == null ? after > 0 : lock.lastChangeToken() > after);
     }
 
     static long longNumber(AdminRequest request, String name, long absent)
@@ -170,7 +170,7 @@ final class LockCalls {
                     String session = body.neededText("session");
                     String holder = body.text("holder", "-");
                     int of = body.number("of", 1, LockRequest.ALL, LockRequest.ALL);
-                    int permits = body.number("permits", LockRequest.TOGETHER, LockRequest.ALL, of);
+                    int permits = body.number("permits", LockRequest.BARRIER, LockRequest.ALL, of);
                     String data = body.text("data", "");
                     int waitMs = body.number("waitMs", 0, MOST_WAIT_MS, 0);
                     body.noOthers();
@@ -220,7 +220,7 @@ final class LockCalls {
             case LockOutcome.Busy _ ->
                     request.error(
                             409, "busy", "others have the lock", "the same call again, to wait");
-            case LockOutcome.Refused(var reason) ->
+            case LockOutcome.Rejected(var reason) ->
                     request.error(status(reason), reason.name(), sentence(reason), "");
         }
     }
@@ -240,7 +240,7 @@ final class LockCalls {
             case OTHER_SIZE -> "others use this lock with another number of permits";
             case BAD_REQUEST ->
                     "a name has 1 to %d characters, data at most %d, and permits are 0 to 'of'"
-                            .formatted(LockRequest.NAME_CHARS, LockRequest.DATA_CHARS);
+                            .formatted(LockRequest.MAX_NAME_CHARS, LockRequest.MAX_DATA_CHARS);
             case TOO_MANY -> "there are too many locks, or too many wishes for this one";
             case UNAVAILABLE -> "the node cannot take changes now: nothing happened";
             case UNKNOWN -> "it may have happened: the same call again tells";
@@ -286,14 +286,14 @@ final class LockCalls {
                     if (least == UNBOUNDED) {
                         coordination
                                 .locks()
-                                .add(
+                                .addToCounter(
                                         name,
                                         more,
                                         request.onLoop(value -> counted(request, name, value)));
                     } else {
                         coordination
                                 .locks()
-                                .take(
+                                .addToCounterWithFloor(
                                         name,
                                         more,
                                         least,

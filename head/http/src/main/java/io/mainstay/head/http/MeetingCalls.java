@@ -52,7 +52,7 @@ final class MeetingCalls {
                             request,
                             coordination,
                             session,
-                            new Wish(BARRIER, holder, LockRequest.TOGETHER, size, ""),
+                            new Wish(BARRIER, holder, LockRequest.BARRIER, size, ""),
                             waitMs);
                 });
     }
@@ -139,7 +139,7 @@ final class MeetingCalls {
     private static Map<String, Object> fields(String name, @Nullable LockView group) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("name", name);
-        fields.put("changed", group == null ? 0 : group.changed());
+        fields.put("changed", group == null ? 0 : group.lastChangeToken());
         fields.put(
                 "members",
                 group == null
@@ -148,7 +148,7 @@ final class MeetingCalls {
         return fields;
     }
 
-    private static Map<String, Object> member(LockView.Holding one) {
+    private static Map<String, Object> member(LockView.Holder one) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("member", one.holder());
         fields.put("session", "0x" + Long.toHexString(one.session()));

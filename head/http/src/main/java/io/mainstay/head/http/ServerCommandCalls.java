@@ -35,7 +35,7 @@ final class ServerCommandCalls {
     private void answer(AdminRequest request) {
         String name = request.name(0);
         ServerCommands present = commands.get();
-        Map<String, @Nullable Object> answer = present == null ? null : present.answer(name);
+        Map<String, @Nullable Object> answer = present == null ? null : present.execute(name);
         if (answer == null) {
             answer = new LinkedHashMap<>();
             answer.put("command", name);

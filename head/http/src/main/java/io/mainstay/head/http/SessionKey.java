@@ -27,7 +27,7 @@ record SessionKey(long session, byte[] password) {
         if (key == null) {
             none(request);
         } else if (key.isShown(coordination)) {
-            coordination.heard(key.session);
+            coordination.touchSession(key.session);
             then.accept(key);
         } else {
             // A session that another node began may not be shown here yet.
@@ -35,7 +35,7 @@ record SessionKey(long session, byte[] password) {
                     request.onLoop(
                             known -> {
                                 if (known) {
-                                    coordination.heard(key.session);
+                                    coordination.touchSession(key.session);
                                     then.accept(key);
                                 } else {
                                     none(request);
@@ -54,7 +54,7 @@ record SessionKey(long session, byte[] password) {
     }
 
     private boolean isShown(Coordination coordination) {
-        return coordination.proves(session, password);
+        return coordination.isSessionValid(session, password);
     }
 
     private static void none(AdminRequest request) {

@@ -1,13 +1,13 @@
 package io.mainstay.head.http;
 
-import io.mainstay.coordination.api.Change;
-import io.mainstay.coordination.api.ChangeResult;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.WriteOutcome;
 import io.mainstay.coordination.tree.Acl;
-import io.mainstay.coordination.tree.Identity;
+import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.TreeCursor;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodePath;
@@ -31,8 +31,8 @@ final class ZnodeCalls {
     private static final int USUAL_LIMIT = 100;
     private static final int MOST_LIMIT = 10_000;
     private static final int MOST_ACCESS = 1_000;
-    private static final List<Acl> OPEN = List.of(new Acl(Acl.ALL, Identity.ANYONE));
-    private static final List<Identity> OPERATOR = List.of(Identity.SUPER);
+    private static final List<Acl> OPEN = List.of(new Acl(Acl.ALL, AclIdentity.ANYONE));
+    private static final List<AclIdentity> OPERATOR = List.of(AclIdentity.SUPER);
 
     /// The heap that a recursive deletion takes for each znode, beside two copies of its path.
     private static final int DELETION_BYTES = 200;
@@ -53,7 +53,7 @@ final class ZnodeCalls {
 
     private static String path(AdminRequest request) throws BadRequestException {
         String path = request.query("path", ZnodePath.ROOT);
-        if (!ZnodePath.isGood(path)) {
+        if (!ZnodePath.isValid(path)) {
             throw new BadRequestException("path", "path is '" + path + "'", "/name/name");
         }
         return path;
@@ -71,7 +71,7 @@ final class ZnodeCalls {
         }
         Map<String, Object> fields = fields(path, node);
         fields.put("watchers", coordination.watches().count(path));
-        fields.put("access", node.access().entries().stream().map(ZnodeCalls::access).toList());
+        fields.put("access", node.acl().entries().stream().map(ZnodeCalls::access).toList());
         byte[] data = node.data();
         String text = data == null ? null : text(data);
         if (text != null) {
@@ -81,7 +81,7 @@ final class ZnodeCalls {
         }
         List<Map<String, Object>> children = new ArrayList<>();
         node.children()
-                .after(
+                .forEachAfter(
                         after,
                         limit,
                         child -> children.add(fields(ZnodePath.child(path, child.name()), child)));
@@ -114,8 +114,8 @@ final class ZnodeCalls {
     static Map<String, Object> access(Acl acl) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("permissions", acl.permissions());
-        fields.put("scheme", acl.who().scheme());
-        fields.put("id", acl.who().id());
+        fields.put("scheme", acl.identity().scheme());
+        fields.put("id", acl.identity().id());
         return fields;
     }
 
@@ -140,18 +140,18 @@ final class ZnodeCalls {
                     List<Acl> wanted = access(body);
                     body.noOthers();
                     Znode present = coordination.tree().find(path);
-                    List<Change> changes = new ArrayList<>();
+                    List<ZnodeChange> changes = new ArrayList<>();
                     if (present != null && !request.onlyNew()) {
-                        changes.add(new Change.SetData(path, data, version));
+                        changes.add(new ZnodeChange.SetData(path, data, version));
                         if (!wanted.isEmpty()) {
-                            changes.add(new Change.SetAccess(path, wanted, -1));
+                            changes.add(new ZnodeChange.SetAcl(path, wanted, -1));
                         }
                     } else {
                         if (parentsToo) {
                             parents(coordination, path, changes);
                         }
                         changes.add(
-                                new Change.Create(
+                                new ZnodeChange.Create(
                                         path,
                                         data,
                                         wanted.isEmpty() ? OPEN : wanted,
@@ -195,17 +195,17 @@ final class ZnodeCalls {
         for (JsonBody one : body.objects("access", MOST_ACCESS)) {
             int permissions = one.number("permissions", 0, Acl.ALL, Acl.ALL);
             String scheme = one.neededText("scheme");
-            all.add(new Acl(permissions, new Identity(scheme, one.text("id", ""))));
+            all.add(new Acl(permissions, new AclIdentity(scheme, one.text("id", ""))));
             one.noOthers();
         }
         return all;
     }
 
-    private static void parents(Coordination coordination, String path, List<Change> changes) {
+    private static void parents(Coordination coordination, String path, List<ZnodeChange> changes) {
         for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
             String parent = path.substring(0, end);
             if (coordination.tree().find(parent) == null) {
-                changes.add(new Change.Create(parent, null, OPEN, CreateMode.PERSISTENT, 0));
+                changes.add(new ZnodeChange.Create(parent, null, OPEN, CreateMode.PERSISTENT, 0));
             }
         }
     }
@@ -214,7 +214,7 @@ final class ZnodeCalls {
     private void delete(AdminRequest request, Coordination coordination)
             throws BadRequestException {
         String path = path(request);
-        List<Change> changes = new ArrayList<>();
+        List<ZnodeChange> changes = new ArrayList<>();
         Znode top = coordination.tree().find(path);
         if (request.query("all", "false").equals("true") && top != null) {
             TreeCursor cursor = new TreeCursor(path, top);
@@ -231,18 +231,18 @@ final class ZnodeCalls {
                             "%,d znodes".formatted(changes.size()));
                     return;
                 }
-                changes.add(new Change.Delete(below, -1));
+                changes.add(new ZnodeChange.Delete(below, -1));
             }
             Collections.reverse(changes);
         }
         if (changes.isEmpty()) {
-            changes.add(new Change.Delete(path, -1));
+            changes.add(new ZnodeChange.Delete(path, -1));
         }
         write(request, coordination, path, changes);
     }
 
     private static void write(
-            AdminRequest request, Coordination coordination, String path, List<Change> changes) {
+            AdminRequest request, Coordination coordination, String path, List<ZnodeChange> changes) {
         coordination.write(
                 0,
                 0,
@@ -259,8 +259,8 @@ final class ZnodeCalls {
     }
 
     private static @Nullable CoordinationError failure(WriteOutcome outcome) {
-        for (ChangeResult result : outcome.results()) {
-            if (result instanceof ChangeResult.Failed(var error)
+        for (ZnodeChangeResult result : outcome.results()) {
+            if (result instanceof ZnodeChangeResult.Failed(var error)
                     && error != CoordinationError.ROLLED_BACK) {
                 return error;
             }

@@ -104,13 +104,13 @@ final class ZnodeTransferCalls {
                     String path = body.text("path", ZnodePath.ROOT);
                     String after = body.text("after", "");
                     body.noOthers();
-                    if (!ZnodePath.isGood(path)) {
+                    if (!ZnodePath.isValid(path)) {
                         throw new BadRequestException(
                                 "path", "path is '" + path + "'", "/name/name");
                     }
                     boolean within =
                             after.equals(path) || after.startsWith(ZnodePath.child(path, ""));
-                    if (!after.isEmpty() && !(within && ZnodePath.isGood(after))) {
+                    if (!after.isEmpty() && !(within && ZnodePath.isValid(after))) {
                         throw new BadRequestException(
                                 "after", "after is '" + after + "'", "path, or a path below it");
                     }
@@ -149,9 +149,9 @@ final class ZnodeTransferCalls {
         Map<String, Object> fields = new LinkedHashMap<>(ZnodeCalls.fields(path, node));
         fields.keySet().removeAll(List.of("bytes", "children"));
         fields.put("pzxid", node.pzxid());
-        fields.put("aclVersion", node.accessVersion());
+        fields.put("aclVersion", node.aclVersion());
         fields.put("childrenCreated", node.createdChildren());
-        fields.put("access", node.access().entries().stream().map(ZnodeCalls::access).toList());
+        fields.put("access", node.acl().entries().stream().map(ZnodeCalls::access).toList());
         byte[] data = node.data();
         if (data != null) {
             fields.put("base64", Base64.getEncoder().encodeToString(data));

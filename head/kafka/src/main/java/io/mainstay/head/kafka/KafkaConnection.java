@@ -145,7 +145,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     }
 
     @Override
-    public void addTo(ChannelPipeline pipeline) {
+    public void addHandlers(ChannelPipeline pipeline) {
         requests =
                 new RequestDecoder(
                         calls.config().maxRequestBytes(),
@@ -159,7 +159,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
 
     /// The protocol has no word for it: clients ask another node, or this one again.
     @Override
-    public void goodbye() {
+    public void onShutdown() {
         closing = true;
     }
 

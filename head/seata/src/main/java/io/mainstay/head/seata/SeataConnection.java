@@ -72,7 +72,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     }
 
     @Override
-    public void addTo(ChannelPipeline pipeline) {
+    public void addHandlers(ChannelPipeline pipeline) {
         pipeline.addLast(this);
     }
 
@@ -83,7 +83,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     }
 
     @Override
-    public void goodbye() {
+    public void onShutdown() {
         ChannelHandlerContext now = context;
         if (now != null) {
             flush();
@@ -204,7 +204,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
                             ownResources,
                             login.isRestricted(),
                             now.executor(),
-                            () -> run(this::goodbye));
+                            () -> run(this::onShutdown));
             for (String resource : register.resources().split(",", MAX_RESOURCES + 1)) {
                 if (!resource.isBlank() && ownResources.add(resource)) {
                     resources.add(resource, this);
@@ -220,7 +220,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
         }
         write(frame.answer(Answers.registered(register.isRm(), let, SeataHeadFactory.VERSION)));
         if (!let) {
-            goodbye();
+            onShutdown();
         }
     }
 

@@ -63,7 +63,7 @@ public final class SeataHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean yields() {
+    public boolean toleratesPortConflict() {
         return true;
     }
 

@@ -6,8 +6,8 @@ import io.netty.channel.ChannelPipeline;
 public interface TcpConnection {
 
     /// Adds the protocol's handlers; TLS is there already.
-    void addTo(ChannelPipeline pipeline);
+    void addHandlers(ChannelPipeline pipeline);
 
     /// The node stops: tells the client so, if the protocol can, and closes the socket soon.
-    void goodbye();
+    void onShutdown();
 }

@@ -219,7 +219,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         if (!limits.idle().isZero()) {
             channel.pipeline().addLast(new Silence(limits.idle().toMillis()));
         }
-        connection.addTo(channel.pipeline());
+        connection.addHandlers(channel.pipeline());
     }
 
     /// Where a connection whose handlers only read writes with the fewest steps: among thousands of sockets each of them is far from the processor.
@@ -271,7 +271,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         }
         ending = true;
         listeners.forEach(listener -> listener.close().awaitUninterruptibly());
-        each(TcpConnection::goodbye);
+        each(TcpConnection::onShutdown);
         // Event loops that end cut their connections first, also from what they were just asked to
         // send.
         if (!open.isEmpty()) {

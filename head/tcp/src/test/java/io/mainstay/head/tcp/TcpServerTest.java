@@ -35,13 +35,13 @@ class TcpServerTest {
         private ChannelPipeline pipeline;
 
         @Override
-        public void addTo(ChannelPipeline to) {
+        public void addHandlers(ChannelPipeline to) {
             pipeline = to;
             to.addLast(this);
         }
 
         @Override
-        public void goodbye() {
+        public void onShutdown() {
             pipeline.writeAndFlush(Unpooled.copiedBuffer("bye", StandardCharsets.US_ASCII))
                     .addListener(ChannelFutureListener.CLOSE);
         }

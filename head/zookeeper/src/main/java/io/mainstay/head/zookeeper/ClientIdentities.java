@@ -1,6 +1,6 @@
 package io.mainstay.head.zookeeper;
 
-import io.mainstay.coordination.tree.Identity;
+import io.mainstay.coordination.tree.AclIdentity;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -13,75 +13,75 @@ import java.util.List;
 final class ClientIdentities {
 
     /// Proofs of one connection: more are refused.
-    private static final int MOST = 64;
+    private static final int MAX_IDENTITIES = 64;
 
     private final SuperUsers superUsers;
-    private List<Identity> authenticated = List.of();
-    private List<Identity> all = List.of();
+    private List<AclIdentity> authenticated = List.of();
+    private List<AclIdentity> all = List.of();
 
     /// @param address of the client
     ClientIdentities(String address, SuperUsers superUsers) {
         this.superUsers = superUsers;
-        add(new Identity("ip", address));
+        add(new AclIdentity("ip", address));
     }
 
     /// The identities that ACLs are checked against.
-    List<Identity> all() {
+    List<AclIdentity> all() {
         return all;
     }
 
-    List<Identity> authenticated() {
+    List<AclIdentity> authenticated() {
         return authenticated;
     }
 
-    void add(Identity proven) {
-        authenticated = with(authenticated, proven);
-        all = superUsers.everybody() ? with(authenticated, Identity.SUPER) : authenticated;
+    void add(AclIdentity identity) {
+        authenticated = with(authenticated, identity);
+        all = superUsers.skipAcl() ? with(authenticated, AclIdentity.SUPER) : authenticated;
     }
 
     void addSasl(String user) {
-        add(new Identity("sasl", user));
+        add(new AclIdentity("sasl", user));
         if (superUsers.sasl().contains(user)) {
-            add(Identity.SUPER);
+            add(AclIdentity.SUPER);
         }
     }
 
-    private static List<Identity> with(List<Identity> identities, Identity one) {
+    private static List<AclIdentity> with(List<AclIdentity> identities, AclIdentity one) {
         if (identities.contains(one)) {
             return identities;
         }
-        List<Identity> more = new ArrayList<>(identities);
+        List<AclIdentity> more = new ArrayList<>(identities);
         more.add(one);
         return List.copyOf(more);
     }
 
     /// Takes what a client sent to say who it is; false if the scheme is unknown or the proof is none.
-    boolean prove(String scheme, byte[] proof) {
-        String text = new String(proof, StandardCharsets.UTF_8);
+    boolean authenticate(String scheme, byte[] credentials) {
+        String text = new String(credentials, StandardCharsets.UTF_8);
         int colon = text.indexOf(':');
-        if (!scheme.equals("digest") || all.size() >= MOST) {
+        if (!scheme.equals("digest") || all.size() >= MAX_IDENTITIES) {
             // An address is seen, not told; saying it again does no harm.
             return scheme.equals("ip");
         }
         String user = colon < 0 ? text : text.substring(0, colon);
-        String digest = user + ":" + hash(proof);
+        String digest = user + ":" + hash(credentials);
         String superDigest = superUsers.digest();
         if (!superDigest.isEmpty()
                 && MessageDigest.isEqual(
                         digest.getBytes(StandardCharsets.UTF_8),
                         superDigest.getBytes(StandardCharsets.UTF_8))) {
-            add(Identity.SUPER);
+            add(AclIdentity.SUPER);
         }
-        add(new Identity("digest", digest));
+        add(new AclIdentity("digest", digest));
         return true;
     }
 
-    private static String hash(byte[] proof) {
+    private static String hash(byte[] credentials) {
         try {
             // What ZooKeeper's access lists hold; passwords of this node's users are kept
             // otherwise.
             return Base64.getEncoder()
-                    .encodeToString(MessageDigest.getInstance("SHA-1").digest(proof));
+                    .encodeToString(MessageDigest.getInstance("SHA-1").digest(credentials));
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException("every JVM has SHA-1", impossible);
         }

@@ -17,18 +17,18 @@ import java.util.function.Supplier;
 /// stands alone: what is behind it is asked as somebody else. On one event loop.
 final class ReplyOrder {
 
-    private final ArrayDeque<Request> requests = new ArrayDeque<>();
+    private final ArrayDeque<PendingRequest> requests = new ArrayDeque<>();
 
     /// Those at the end of [#requests] that have not begun.
-    private final ArrayDeque<Request> waiting = new ArrayDeque<>();
+    private final ArrayDeque<PendingRequest> waiting = new ArrayDeque<>();
 
-    private final BooleanSupplier hasRoom;
+    private final BooleanSupplier isWritable;
     private final IntPredicate mayWrite;
     private final Sender sender;
     private final Clock clock;
 
     /// Has begun, and nothing behind it may.
-    private @Nullable Request alone;
+    private @Nullable PendingRequest exclusive;
 
     private boolean advancing;
 
@@ -39,71 +39,71 @@ final class ReplyOrder {
     interface Sender {
 
         /// @param waitedNanos since the request came
-        void send(ByteBuf answer, long waitedNanos);
+        void send(ByteBuf response, long latencyNanos);
     }
 
     /// @param hasRoom whether the client takes its answers: what is read for one that does not waits for [#advance]
     /// @param mayWrite whether the tree takes a write of that size now: if not, that waits for [#advance], too
-    ReplyOrder(Clock clock, BooleanSupplier hasRoom, IntPredicate mayWrite, Sender sender) {
-        this.hasRoom = hasRoom;
+    ReplyOrder(Clock clock, BooleanSupplier isWritable, IntPredicate mayWrite, Sender sender) {
+        this.isWritable = isWritable;
         this.mayWrite = mayWrite;
         this.clock = clock;
         this.sender = sender;
     }
 
     /// One request without an answer.
-    static final class Request {
-        private final long came;
-        private final boolean alone;
+    static final class PendingRequest {
+        private final long receivedNanos;
+        private final boolean exclusive;
         private final @Nullable Supplier<ByteBuf> read;
-        private final @Nullable Consumer<Request> change;
+        private final @Nullable Consumer<PendingRequest> starter;
 
         /// Of a write; 0 of all others.
         private int bytes;
 
         private @Nullable ByteBuf reply;
-        private boolean dropped;
+        private boolean discarded;
 
-        private Request(
-                long came,
-                boolean alone,
+        private PendingRequest(
+                long receivedNanos,
+                boolean exclusive,
                 @Nullable Supplier<ByteBuf> read,
-                @Nullable Consumer<Request> change) {
-            this.came = came;
-            this.alone = alone;
+                @Nullable Consumer<PendingRequest> starter) {
+            this.receivedNanos = receivedNanos;
+            this.exclusive = exclusive;
             this.read = read;
-            this.change = change;
+            this.starter = starter;
         }
 
         /// Hands in the answer of a change; [#advance] sends it. On the event loop.
-        void answered(ByteBuf answer) {
-            if (dropped) {
-                answer.release();
+        void complete(ByteBuf response) {
+            if (discarded) {
+                response.release();
             } else {
-                reply = answer;
+                reply = response;
             }
         }
     }
 
     /// @param answer called when it is the request's turn
-    void read(Supplier<ByteBuf> answer) {
+    void submitRead(Supplier<ByteBuf> response) {
         if (requests.isEmpty()) {
-            sender.send(answer.get(), 0);
+            sender.send(response.get(), 0);
         } else {
-            add(new Request(clock.nanoTime(), false, answer, null));
+            add(new PendingRequest(clock.nanoTime(), false, response, null));
         }
     }
 
     /// @param begin called when no read is waiting before it; leads to [Request#answered] some time
-    void change(Consumer<Request> begin) {
-        write(0, begin);
+    void submitAsync(Consumer<PendingRequest> starter) {
+        submitWrite(0, starter);
     }
 
     /// As a change, for one that goes to the tree: it begins when that takes it.
     ///
     /// @param bytes of its request
-    void write(int bytes, Consumer<Request> begin) {
-        Request request = new Request(clock.nanoTime(), false, null, begin);
+    void submitWrite(int bytes, Consumer<PendingRequest> starter) {
+        PendingRequest request = new PendingRequest(clock.nanoTime(), false, null, starter);
         request.bytes = bytes;
         waitingBytes += bytes;
         add(request);
@@ -111,12 +111,12 @@ final class ReplyOrder {
     }
 
     /// As a change, but what comes before it is answered first, and nothing behind it begins before it is.
-    void alone(Consumer<Request> begin) {
-        add(new Request(clock.nanoTime(), true, null, begin));
+    void submitExclusive(Consumer<PendingRequest> starter) {
+        add(new PendingRequest(clock.nanoTime(), true, null, starter));
         advance();
     }
 
-    private void add(Request request) {
+    private void add(PendingRequest request) {
         requests.add(request);
         waiting.add(request);
     }
@@ -130,7 +130,7 @@ final class ReplyOrder {
         try {
             boolean more = true;
             while (more) {
-                more = sendFirst() || beginNext();
+                more = sendFirst() || startNext();
             }
         } finally {
             advancing = false;
@@ -138,22 +138,22 @@ final class ReplyOrder {
     }
 
     private boolean sendFirst() {
-        Request first = requests.peek();
+        PendingRequest first = requests.peek();
         if (first == null || first.reply == null) {
             return false;
         }
         requests.remove();
-        alone = first == alone ? null : alone;
-        sender.send(first.reply, clock.nanoTime() - first.came);
+        exclusive = first == exclusive ? null : exclusive;
+        sender.send(first.reply, clock.nanoTime() - first.receivedNanos);
         return true;
     }
 
-    private boolean beginNext() {
-        Request next = waiting.peek();
+    private boolean startNext() {
+        PendingRequest next = waiting.peek();
         if (next == null
-                || alone != null
-                || (next.read != null || next.alone) && next != requests.peek()
-                || next.read != null && !hasRoom.getAsBoolean()
+                || exclusive != null
+                || (next.read != null || next.exclusive) && next != requests.peek()
+                || next.read != null && !isWritable.getAsBoolean()
                 || next.bytes > 0 && !mayWrite.test(next.bytes)) {
             return false;
         }
@@ -161,9 +161,9 @@ final class ReplyOrder {
         waitingBytes -= next.bytes;
         if (next.read != null) {
             next.reply = next.read.get();
-        } else if (next.change != null) {
-            alone = next.alone ? next : null;
-            next.change.accept(next);
+        } else if (next.starter != null) {
+            exclusive = next.exclusive ? next : null;
+            next.starter.accept(next);
         }
         return true;
     }
@@ -179,9 +179,9 @@ final class ReplyOrder {
     }
 
     /// Frees answers that will never leave.
-    void drop() {
-        for (Request request : requests) {
-            request.dropped = true;
+    void discardAll() {
+        for (PendingRequest request : requests) {
+            request.discarded = true;
             if (request.reply != null) {
                 request.reply.release();
             }

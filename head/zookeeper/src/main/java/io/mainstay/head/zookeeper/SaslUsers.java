@@ -28,7 +28,7 @@ record SaslUsers(Map<String, String> passwords) {
 
     private static final String SERVER = "zk-sasl-md5";
 
-    static final SaslUsers NOBODY = new SaslUsers(Map.of());
+    static final SaslUsers NONE = new SaslUsers(Map.of());
 
     SaslUsers {
         passwords = Map.copyOf(passwords);
@@ -39,16 +39,16 @@ record SaslUsers(Map<String, String> passwords) {
     /// @throws IOException with a sentence that names the line
     static SaslUsers read(Path file) throws IOException {
         Map<String, String> passwords = new HashMap<>();
-        int number = 0;
+        int lineNumber = 0;
         for (String line : ConfigTextFile.read(file).lines().toList()) {
-            number++;
+            lineNumber++;
             int colon = line.indexOf(':');
             if (line.isBlank() || line.startsWith("#")) {
                 continue;
             }
             if (colon < 1 || colon == line.length() - 1) {
                 throw new IOException(
-                        "%s, line %d: a line is NAME:PASSWORD".formatted(file, number));
+                        "%s, line %d: a line is NAME:PASSWORD".formatted(file, lineNumber));
             }
             passwords.put(line.substring(0, colon), line.substring(colon + 1));
         }
@@ -56,31 +56,31 @@ record SaslUsers(Map<String, String> passwords) {
     }
 
     /// The server's side of one proof; `null` if nobody can make one here.
-    @Nullable SaslServer begin() throws SaslException {
+    @Nullable SaslServer newServer() throws SaslException {
         return passwords.isEmpty()
                 ? null
-                : Sasl.createSaslServer("DIGEST-MD5", PROTOCOL, SERVER, null, this::answer);
+                : Sasl.createSaslServer("DIGEST-MD5", PROTOCOL, SERVER, null, this::handleCallbacks);
     }
 
-    private void answer(Callback[] questions) {
+    private void handleCallbacks(Callback[] callbacks) {
         String name = "";
-        for (Callback question : questions) {
-            switch (question) {
-                case NameCallback asked -> {
-                    name = String.valueOf(asked.getDefaultName());
-                    asked.setName(name);
+        for (Callback callback : callbacks) {
+            switch (callback) {
+                case NameCallback request -> {
+                    name = String.valueOf(request.getDefaultName());
+                    request.setName(name);
                 }
-                case PasswordCallback asked -> {
+                case PasswordCallback request -> {
                     // Without one the mechanism refuses.
                     String password = passwords.get(name);
                     if (password != null) {
-                        asked.setPassword(password.toCharArray());
+                        request.setPassword(password.toCharArray());
                     }
                 }
-                case RealmCallback asked -> asked.setText(asked.getDefaultText());
-                case AuthorizeCallback asked ->
-                        asked.setAuthorized(
-                                asked.getAuthenticationID().equals(asked.getAuthorizationID()));
+                case RealmCallback request -> request.setText(request.getDefaultText());
+                case AuthorizeCallback request ->
+                        request.setAuthorized(
+                                request.getAuthenticationID().equals(request.getAuthorizationID()));
                 default -> {}
             }
         }

@@ -26,7 +26,7 @@ record ServerMetrics(Coordination coordination, Supplier<Quorum> quorum)
             metrics.put("max_file_descriptor_count", os.getMaxFileDescriptorCount());
         }
         Coordination.Mode mode = coordination.mode();
-        if (mode == Coordination.Mode.ALONE) {
+        if (mode == Coordination.Mode.STANDALONE) {
             return metrics;
         }
         Quorum now = quorum.get();

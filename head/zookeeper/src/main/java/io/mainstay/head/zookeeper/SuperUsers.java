@@ -7,7 +7,7 @@ import java.util.Set;
 /// @param digest `user:hash` of the super user of the scheme `digest`; empty if there is none
 /// @param sasl names of SASL users
 /// @param everybody ZooKeeper's `skipACL`
-record SuperUsers(String digest, Set<String> sasl, boolean everybody) {
+record SuperUsers(String digest, Set<String> sasl, boolean skipAcl) {
 
     static final SuperUsers NONE = new SuperUsers("", Set.of(), false);
 }

@@ -1,15 +1,15 @@
 package io.mainstay.head.zookeeper;
 
 import io.mainstay.common.NodeServices;
-import io.mainstay.coordination.api.Change;
-import io.mainstay.coordination.api.ChangeResult;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.WriteOutcome;
 import io.mainstay.coordination.tree.Acl;
-import io.mainstay.coordination.tree.Identity;
+import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.head.base.Announcer;
@@ -28,7 +28,7 @@ final class ZnodeAnnouncer implements Announcer {
     private static final Logger LOG = LoggerFactory.getLogger(ZnodeAnnouncer.class);
 
     private static final int SESSION_TIMEOUT_MS = 15_000;
-    private static final List<Acl> OPEN = List.of(new Acl(Acl.ALL, Identity.ANYONE));
+    private static final List<Acl> OPEN = List.of(new Acl(Acl.ALL, AclIdentity.ANYONE));
 
     private final Coordination coordination;
     private final List<String> parents = new ArrayList<>();
@@ -38,7 +38,7 @@ final class ZnodeAnnouncer implements Announcer {
     private volatile boolean hasCreated;
     private volatile boolean hasWarned;
 
-    static void offer(NodeServices services) {
+    static void register(NodeServices services) {
         services.register(
                 InZnodeTree.class,
                 path -> new ZnodeAnnouncer(services.get(Coordination.class), path));
@@ -55,15 +55,15 @@ final class ZnodeAnnouncer implements Announcer {
     @Override
     public void tick() {
         SessionOutcome.Open open = session;
-        boolean isAlive = open != null && coordination.proves(open.session(), open.password());
+        boolean isAlive = open != null && coordination.isSessionValid(open.session(), open.password());
         if (open != null && isAlive) {
-            coordination.heard(open.session());
+            coordination.touchSession(open.session());
             if (!isPending) {
                 createZnode(open);
             }
         } else if (!isPending) {
             isPending = true;
-            coordination.open(SESSION_TIMEOUT_MS, this::onSession);
+            coordination.openSession(SESSION_TIMEOUT_MS, this::onSession);
         }
     }
 
@@ -84,29 +84,29 @@ final class ZnodeAnnouncer implements Announcer {
             isPending = false;
             return;
         }
-        List<Change> changes = new ArrayList<>();
+        List<ZnodeChange> changes = new ArrayList<>();
         for (String parent : parents) {
             if (tree.find(parent) == null) {
-                changes.add(new Change.Create(parent, new byte[0], OPEN, CreateMode.PERSISTENT, 0));
+                changes.add(new ZnodeChange.Create(parent, new byte[0], OPEN, CreateMode.PERSISTENT, 0));
             }
         }
         if (existing != null) {
             // It belongs to an earlier process of this node, and would go with that session.
-            changes.add(new Change.Delete(path, -1));
+            changes.add(new ZnodeChange.Delete(path, -1));
         }
-        changes.add(new Change.Create(path, new byte[0], OPEN, CreateMode.EPHEMERAL, 0));
+        changes.add(new ZnodeChange.Create(path, new byte[0], OPEN, CreateMode.EPHEMERAL, 0));
         isPending = true;
         coordination.write(
-                open.session(), open.generation(), List.of(Identity.SUPER), changes, this::onWrite);
+                open.session(), open.generation(), List.of(AclIdentity.SUPER), changes, this::onWrite);
     }
 
     private void onWrite(WriteOutcome outcome) {
-        for (ChangeResult result : outcome.results()) {
-            if (result instanceof ChangeResult.Created) {
+        for (ZnodeChangeResult result : outcome.results()) {
+            if (result instanceof ZnodeChangeResult.Created) {
                 hasCreated = true;
             }
-            if (result instanceof ChangeResult.Failed(var error)
-                    && isLasting(error)
+            if (result instanceof ZnodeChangeResult.Failed(var error)
+                    && isPermanent(error)
                     && !hasWarned) {
                 hasWarned = true;
                 LOG.warn("Cannot create the znode {}: {}", path, error);
@@ -115,7 +115,7 @@ final class ZnodeAnnouncer implements Announcer {
         isPending = false;
     }
 
-    private static boolean isLasting(CoordinationError error) {
+    private static boolean isPermanent(CoordinationError error) {
         return switch (error) {
             case NO_AUTH,
                     NO_CHILDREN_FOR_EPHEMERALS,
@@ -132,7 +132,7 @@ final class ZnodeAnnouncer implements Announcer {
     public void close() {
         SessionOutcome.Open open = session;
         if (open != null) {
-            coordination.end(open.session(), _ -> {});
+            coordination.terminateSession(open.session(), _ -> {});
         }
     }
 }

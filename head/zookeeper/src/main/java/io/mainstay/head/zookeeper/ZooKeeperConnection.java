@@ -4,12 +4,12 @@ import io.mainstay.common.Check;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.watch.WatchEvent;
-import io.mainstay.coordination.watch.Watcher;
+import io.mainstay.coordination.watch.ZnodeWatcher;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.head.tcp.TcpServer;
-import io.mainstay.head.zookeeper.wire.FrameReader;
-import io.mainstay.head.zookeeper.wire.FrameReader.TooLarge;
-import io.mainstay.head.zookeeper.wire.FrameReader.Word;
+import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder;
+import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder.OversizedRequest;
+import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder.FourLetterWord;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
 import io.mainstay.head.zookeeper.wire.OpCode;
 import io.netty.buffer.ByteBuf;
@@ -39,31 +39,31 @@ import java.util.concurrent.TimeUnit;
 /// What other threads have for it (events of watches, outcomes of changes) waits in one inbox in the order in which it happened. Before an answer leaves the client is told
 /// of all changes up to the tree that the answer shows, and of none after it: its watch begins for it with the answer.
 final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
-        implements TcpConnection, Watcher {
+        implements TcpConnection, ZnodeWatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperConnection.class);
 
     /// Requests without an answer: beyond it nothing is read from the client.
-    private static final int MOST_REQUESTS = 1_000;
+    private static final int MAX_OUTSTANDING_REQUESTS = 1_000;
 
     /// The same for bytes of changes that wait to begin.
-    private static final int MOST_WAITING_BYTES = 64 << 10;
+    private static final int MAX_WAITING_BYTES = 64 << 10;
 
     /// Events and answers that a client does not read; it is cut off beyond that.
-    private static final long MOST_UNREAD_BYTES = 16L << 20;
+    private static final long MAX_UNREAD_BYTES = 16L << 20;
 
     /// Frames that a client may send behind its handshake, before it has a session.
-    private static final int MOST_EARLY = 10_000;
+    private static final int MAX_FRAMES_BEFORE_SESSION = 10_000;
 
     private final ZooKeeperHead head;
-    private final Inbox inbox = new Inbox(this::woken);
+    private final ConnectionInbox inbox = new ConnectionInbox(this::onInboxDrained);
 
     /// Frames that came and wait: for the session, or until the client has taken the answers before theirs.
-    private final ArrayDeque<Object> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Object> backlog = new ArrayDeque<>();
 
-    private final Traffic traffic = new Traffic();
+    private final ZooKeeperConnectionStats stats = new ZooKeeperConnectionStats();
     private final ReplyOrder order;
-    private final long beganMs;
+    private final long connectedAtMs;
     private volatile @Nullable Channel channel;
     private volatile SessionOutcome.@Nullable Open session;
     private String address = "";
@@ -71,20 +71,20 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     /// See [TcpServer#wayOut].
     private @Nullable ChannelHandlerContext out;
 
-    private @Nullable Replies replies;
-    private @Nullable Proofs proofs;
-    private @Nullable Requests requests;
-    private @Nullable Greeting greeting;
-    private boolean leaving;
-    private boolean taking;
-    private boolean readingOnly;
+    private @Nullable ZooKeeperReplyEncoder replies;
+    private @Nullable ZooKeeperAuthentication authentication;
+    private @Nullable ZooKeeperRequestHandler requestHandler;
+    private @Nullable SessionHandshake handshake;
+    private boolean closing;
+    private boolean processing;
+    private boolean readOnly;
 
     /// Size of the largest frame written since the channel was last writable. It does not count
     /// against [#MOST_UNREAD_BYTES]: one listing may exceed that although its client reads.
     private int largestUnreadBytes;
 
     /// Of the last answer. Clients tell it to the next node, so it never goes back.
-    private long shownZxid;
+    private long lastSentZxid;
 
     ZooKeeperConnection(ZooKeeperHead head) {
         this.head = head;
@@ -92,73 +92,73 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
                 new ReplyOrder(
                         head.clock(),
                         () -> channel().isWritable(),
-                        bytes -> requests().mayWrite(bytes),
+                        bytes -> requestHandler().mayWrite(bytes),
                         this::send);
-        this.beganMs = head.clock().wallMs();
+        this.connectedAtMs = head.clock().wallMs();
     }
 
     @Override
-    public void addTo(ChannelPipeline pipeline) {
-        pipeline.addLast(new FrameReader(head.coordination().limits().requestBytes()), this);
+    public void addHandlers(ChannelPipeline pipeline) {
+        pipeline.addLast(new ZooKeeperFrameDecoder(head.coordination().limits().requestBytes()), this);
     }
 
     @Override
-    public void goodbye() {
+    public void onShutdown() {
         close();
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        begin(context);
+        initialize(context);
         context.fireChannelActive();
     }
 
-    private void begin(ChannelHandlerContext context) {
+    private void initialize(ChannelHandlerContext context) {
         if (channel != null) {
             return;
         }
         Channel opened = context.channel();
         channel = opened;
         out = TcpServer.wayOut(context);
-        inbox.begin(opened.eventLoop());
-        head.coordination().changesInTurns(opened.eventLoop());
-        replies = new Replies(opened.alloc());
+        inbox.bind(opened.eventLoop());
+        head.coordination().batchWritesPerIteration(opened.eventLoop());
+        replies = new ZooKeeperReplyEncoder(opened.alloc());
         address =
                 opened.remoteAddress() instanceof InetSocketAddress remote
                         ? remote.getAddress().getHostAddress()
                         : "127.0.0.1";
-        proofs = new Proofs(this, head, address);
-        if (!head.clients().come(this, address)) {
+        authentication = new ZooKeeperAuthentication(this, head, address);
+        if (!head.connections().register(this, address)) {
             LOG.warn("{}: its address has too many connections", this);
             close();
         }
     }
 
     /// From here on the client changes nothing.
-    void readsOnly() {
-        readingOnly = true;
+    void setReadOnly() {
+        readOnly = true;
     }
 
-    boolean isReadingOnly() {
-        return readingOnly;
+    boolean isReadOnly() {
+        return readOnly;
     }
 
     /// The client will get nothing else for now. Any thread.
-    void beginReadingOnly() {
-        call(
+    void onReadOnlyModeEntered() {
+        execute(
                 () -> {
-                    Greeting own = greeting;
-                    if (own != null) {
-                        own.othersAreGone();
+                    SessionHandshake current = handshake;
+                    if (current != null) {
+                        current.onReadOnlyMode();
                     }
                 });
     }
 
     /// The client can have more than that from here on. Any thread.
-    void endReadingOnly() {
-        call(
+    void onReadOnlyModeLeft() {
+        execute(
                 () -> {
-                    if (readingOnly) {
+                    if (readOnly) {
                         close();
                     }
                 });
@@ -177,12 +177,12 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         return Check.present(out, "a connection without a channel");
     }
 
-    Replies replies() {
+    ZooKeeperReplyEncoder replies() {
         return Check.present(replies, "a connection without a channel");
     }
 
-    Proofs proofs() {
-        return Check.present(proofs, "a connection without a channel");
+    ZooKeeperAuthentication authentication() {
+        return Check.present(authentication, "a connection without a channel");
     }
 
     ReplyOrder order() {
@@ -200,22 +200,22 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     }
 
     /// 0: it has no session. Any thread.
-    int sessionMs() {
+    int sessionTimeoutMs() {
         SessionOutcome.Open open = session;
         return open == null ? 0 : open.timeoutMs();
     }
 
-    Traffic traffic() {
-        return traffic;
+    ZooKeeperConnectionStats stats() {
+        return stats;
     }
 
     /// Unix time.
-    long beganMs() {
-        return beganMs;
+    long connectedAtMs() {
+        return connectedAtMs;
     }
 
     /// Address and port of the client, as `/127.0.0.1:50123`. Any thread.
-    String remote() {
+    String remoteAddress() {
         Channel open = channel;
         return open == null ? "" : String.valueOf(open.remoteAddress());
     }
@@ -223,10 +223,10 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof SslHandshakeCompletionEvent done && done.isSuccess()) {
-            begin(context);
+            initialize(context);
             SslHandler tls = context.pipeline().get(SslHandler.class);
             if (tls != null) {
-                proofs().shown(tls.engine().getSession());
+                authentication().onTlsHandshake(tls.engine().getSession());
             }
         }
         context.fireUserEventTriggered(event);
@@ -234,58 +234,58 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        begin(context);
-        waiting.add(message);
-        takeWaiting();
-        if (session == null && waiting.size() > MOST_EARLY) {
+        initialize(context);
+        backlog.add(message);
+        processBacklog();
+        if (session == null && backlog.size() > MAX_FRAMES_BEFORE_SESSION) {
             close();
-        } else if (order.waitingBytes() > MOST_WAITING_BYTES) {
+        } else if (order.waitingBytes() > MAX_WAITING_BYTES) {
             // Not only when all is read that has come.
-            read();
+            updateAutoRead();
         }
     }
 
-    private void takeWaiting() {
-        if (taking) {
+    private void processBacklog() {
+        if (processing) {
             return;
         }
-        taking = true;
+        processing = true;
         try {
-            while (!waiting.isEmpty()
-                    && (session != null || greeting == null)
+            while (!backlog.isEmpty()
+                    && (session != null || handshake == null)
                     && channel().isWritable()) {
-                take(waiting.remove());
+                process(backlog.remove());
             }
         } finally {
-            taking = false;
+            processing = false;
         }
     }
 
-    private void take(Object message) {
+    private void process(Object message) {
         switch (message) {
-            case ByteBuf frame -> frame(frame);
-            case Word word -> word(word.word());
-            case TooLarge large -> requests().tooLarge(large);
+            case ByteBuf frame -> handleFrame(frame);
+            case FourLetterWord command -> handleFourLetterCommand(command.word());
+            case OversizedRequest large -> requestHandler().rejectTooLarge(large);
             default -> ReferenceCountUtil.release(message);
         }
     }
 
-    private void word(String word) {
-        byte[] answer =
-                head.words().answer(word, head.users().required()).getBytes(StandardCharsets.UTF_8);
+    private void handleFourLetterCommand(String command) {
+        byte[] response =
+                head.fourLetterCommands().execute(command, head.authenticator().required()).getBytes(StandardCharsets.UTF_8);
         channel()
-                .writeAndFlush(Unpooled.wrappedBuffer(answer))
+                .writeAndFlush(Unpooled.wrappedBuffer(response))
                 .addListener(ChannelFutureListener.CLOSE);
     }
 
-    private void frame(ByteBuf frame) {
+    private void handleFrame(ByteBuf frame) {
         try {
             if (session != null) {
-                requests().take(frame);
+                requestHandler().handle(frame);
             } else {
-                traffic.received(OpCode.CREATE_SESSION, 0);
-                greeting = new Greeting(this, head, Handshake.read(frame));
-                greeting.begin();
+                stats.received(OpCode.CREATE_SESSION, 0);
+                handshake = new SessionHandshake(this, head, ZooKeeperConnectRequest.decode(frame));
+                handshake.start();
             }
         } catch (MalformedRecordException | IndexOutOfBoundsException malformed) {
             LOG.info("{} sent what is no request: {}", this, malformed.getMessage());
@@ -295,11 +295,11 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    private Requests requests() {
-        Requests present = requests;
+    private ZooKeeperRequestHandler requestHandler() {
+        ZooKeeperRequestHandler present = requestHandler;
         if (present == null) {
-            present = new Requests(this, head.coordination());
-            requests = present;
+            present = new ZooKeeperRequestHandler(this, head.coordination());
+            requestHandler = present;
         }
         return present;
     }
@@ -307,26 +307,26 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     /// The client has its session.
     ///
     /// @param answer to its handshake
-    void opened(SessionOutcome.Open open, ByteBuf answer) {
+    void onSessionEstablished(SessionOutcome.Open open, ByteBuf response) {
         session = open;
-        shownZxid = open.zxid();
+        lastSentZxid = open.zxid();
         if (!channel().isActive()) {
-            answer.release();
+            response.release();
             return;
         }
-        head.clients().has(open.session(), this);
-        write(answer);
-        takeWaiting();
+        head.connections().bindSession(open.session(), this);
+        write(response);
+        processBacklog();
     }
 
     /// Runs `task` on the event loop, after what was called before. Any thread.
-    void call(Runnable task) {
+    void execute(Runnable task) {
         inbox.add(0, task);
     }
 
-    private void woken() {
+    private void onInboxDrained() {
         order.advance();
-        read();
+        updateAutoRead();
         out().flush();
     }
 
@@ -336,39 +336,39 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public void changed(WatchEvent event) {
-        inbox.add(event.zxid(), () -> tell(event));
+    public void onEvent(WatchEvent event) {
+        inbox.add(event.zxid(), () -> sendEvent(event));
     }
 
     /// Clients read again when they hear of a change, and it may be the last one for long: they must find it.
-    private void tell(WatchEvent event) {
-        head.coordination().watches().heardOf(event.zxid());
-        if (event.access().allows(Acl.READ, proofs().identities())) {
-            write(Events.frame(event, replies()));
+    private void sendEvent(WatchEvent event) {
+        head.coordination().watches().markNotified(event.zxid());
+        if (event.acl().allows(Acl.READ, authentication().identities())) {
+            write(WatchEventEncoder.encode(event, replies()));
         }
     }
 
     /// Sends an answer, after what happened before it.
-    void send(ByteBuf answer, long waitedNanos) {
-        long zxid = Replies.zxid(answer);
-        if (zxid == Replies.OF_NOW) {
+    void send(ByteBuf response, long latencyNanos) {
+        long zxid = ZooKeeperReplyEncoder.zxid(response);
+        if (zxid == ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME) {
             // A change whose answer is still to come may be older than the tree is.
-            zxid = order.size() == 0 ? head.coordination().tree().zxid() : shownZxid;
-            Replies.setZxid(answer, zxid);
+            zxid = order.size() == 0 ? head.coordination().tree().zxid() : lastSentZxid;
+            ZooKeeperReplyEncoder.setZxid(response, zxid);
         }
-        shownZxid = zxid;
-        inbox.empty(zxid);
-        traffic.answered(zxid, TimeUnit.NANOSECONDS.toMillis(waitedNanos), head.clock().wallMs());
-        write(answer);
+        lastSentZxid = zxid;
+        inbox.drainUpTo(zxid);
+        stats.recordResponse(zxid, TimeUnit.NANOSECONDS.toMillis(latencyNanos), head.clock().wallMs());
+        write(response);
     }
 
     private void write(ByteBuf frame) {
         Channel open = channel();
-        traffic.sent();
+        stats.recordSent();
         if (open.isWritable()) {
             largestUnreadBytes = 0;
         }
-        if (open.bytesBeforeWritable() <= MOST_UNREAD_BYTES + largestUnreadBytes) {
+        if (open.bytesBeforeWritable() <= MAX_UNREAD_BYTES + largestUnreadBytes) {
             largestUnreadBytes = Math.max(largestUnreadBytes, frame.readableBytes());
             out().write(frame, open.voidPromise());
             return;
@@ -382,52 +382,52 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     }
 
     /// Sends the last answer and closes when it has left.
-    void sendLast(ByteBuf answer) {
-        leaving = true;
-        channel().writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+    void sendAndClose(ByteBuf response) {
+        closing = true;
+        channel().writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        read();
+        updateAutoRead();
         out().flush();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (order.size() > 0 || !waiting.isEmpty()) {
+        if (order.size() > 0 || !backlog.isEmpty()) {
             order.advance();
-            takeWaiting();
+            processBacklog();
             context.flush();
         }
-        read();
+        updateAutoRead();
         context.fireChannelWritabilityChanged();
     }
 
     /// Reads on, or not while the client has too much without an answer or does not take it.
-    private void read() {
+    private void updateAutoRead() {
         Channel open = channel();
-        traffic.waiting(order.size());
-        boolean wanted =
-                order.size() < MOST_REQUESTS
-                        && order.waitingBytes() <= MOST_WAITING_BYTES
+        stats.outstanding(order.size());
+        boolean shouldRead =
+                order.size() < MAX_OUTSTANDING_REQUESTS
+                        && order.waitingBytes() <= MAX_WAITING_BYTES
                         && open.isWritable();
-        if (open.config().isAutoRead() != wanted) {
-            open.config().setAutoRead(wanted);
+        if (open.config().isAutoRead() != shouldRead) {
+            open.config().setAutoRead(shouldRead);
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         head.coordination().watches().remove(this);
-        head.clients().gone(this, address);
-        SessionOutcome.Open had = session;
-        if (had != null) {
-            head.clients().left(had.session(), this);
+        head.connections().unregister(this, address);
+        SessionOutcome.Open established = session;
+        if (established != null) {
+            head.connections().unbindSession(established.session(), this);
         }
-        order.drop();
-        waiting.forEach(ReferenceCountUtil::release);
-        waiting.clear();
+        order.discardAll();
+        backlog.forEach(ReferenceCountUtil::release);
+        backlog.clear();
         context.fireChannelInactive();
     }
 
@@ -444,28 +444,28 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     }
 
     /// The client ends its session: it gets an answer to that before its connection ends.
-    void leave() {
-        leaving = true;
+    void markClosing() {
+        closing = true;
     }
 
     /// The session is over or elsewhere. Any thread.
-    void lost() {
-        call(
+    void onSessionLost() {
+        execute(
                 () -> {
-                    if (!leaving) {
+                    if (!closing) {
                         close();
                     }
                 });
     }
 
     void close() {
-        leaving = true;
+        closing = true;
         channel().close();
     }
 
     @Override
     public String toString() {
-        return (channel == null ? "a client" : "client " + remote())
+        return (channel == null ? "a client" : "client " + remoteAddress())
                 + (sessionId() == 0 ? "" : " with session 0x" + Long.toHexString(sessionId()));
     }
 }

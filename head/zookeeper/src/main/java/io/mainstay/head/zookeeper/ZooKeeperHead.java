@@ -9,10 +9,10 @@ import io.mainstay.platform.Clock;
 /// @param users who a client of a closed port is
 record ZooKeeperHead(
         Coordination coordination,
-        Clients clients,
-        Words words,
+        ZooKeeperConnectionRegistry connections,
+        FourLetterCommands fourLetterCommands,
         SuperUsers superUsers,
         SaslUsers saslUsers,
-        Authenticator users,
-        CutOff cutOff,
+        Authenticator authenticator,
+        ReadOnlyModeTracker readOnlyMode,
         Clock clock) {}

@@ -7,9 +7,9 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.coordination.api.Coordination;
-import io.mainstay.coordination.api.TreeNodes;
+import io.mainstay.coordination.api.EnsembleMembers;
 import io.mainstay.coordination.api.TreeQuorums;
-import io.mainstay.coordination.api.Trees;
+import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -40,10 +40,10 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
             new HeadPort("zookeeper-tls", 2281, "ZooKeeper's client protocol over TLS", true);
 
     /// How often is looked whether other nodes came or went.
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
     private static final String MAX_CONNECTIONS = "zookeeper.max-connections";
-    private static final String MAX_OF_ADDRESS = "zookeeper.max-connections-per-address";
+    private static final String MAX_PER_ADDRESS = "zookeeper.max-connections-per-address";
     private static final String TREE_PORTS = "zookeeper.tree-ports";
     private static final String TLS_TREE_PORTS = "zookeeper-tls.tree-ports";
     private static final String SUPER_DIGEST = "zookeeper.super-digest";
@@ -69,7 +69,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                         1_000_000,
                         "ZooKeeper clients that are let in, with and without TLS together; one more loses its connection."),
                 Setting.number(
-                        MAX_OF_ADDRESS,
+                        MAX_PER_ADDRESS,
                         "1000",
                         "connections",
                         1,
@@ -118,21 +118,21 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean yields() {
+    public boolean toleratesPortConflict() {
         return true;
     }
 
     @Override
     public List<SettingViolation> check(SettingValues values) {
-        List<SettingViolation> objections = new ArrayList<>();
+        List<SettingViolation> problems = new ArrayList<>();
         for (String key : List.of(TREE_PORTS, TLS_TREE_PORTS)) {
             try {
                 treePorts(values, key);
-            } catch (IllegalArgumentException unusable) {
-                objections.add(new SettingViolation(key, key + " " + unusable.getMessage()));
+            } catch (IllegalArgumentException invalid) {
+                problems.add(new SettingViolation(key, key + " " + invalid.getMessage()));
             }
         }
-        return objections;
+        return problems;
     }
 
     private static List<Integer> treePorts(SettingValues values, String key) {
@@ -147,54 +147,54 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
             }
             ports.add(Integer.parseInt(text));
         }
-        if (ports.size() >= Trees.MOST) {
+        if (ports.size() >= CoordinationTrees.MAX_TREES) {
             throw new IllegalArgumentException(
-                    "names %d ports, %d are allowed".formatted(ports.size(), Trees.MOST - 1));
+                    "names %d ports, %d are allowed".formatted(ports.size(), CoordinationTrees.MAX_TREES - 1));
         }
         return ports;
     }
 
     @Override
     public void prepare(HeadContext context) {
-        ZnodeAnnouncer.offer(context.services());
+        ZnodeAnnouncer.register(context.services());
     }
 
     @Override
     public Head start(HeadContext context) throws IOException {
         SettingValues values = context.settings();
-        Trees trees = context.services().get(Trees.class);
+        CoordinationTrees trees = context.services().get(CoordinationTrees.class);
         Path saslFile = values.path(SASL_USERS).orElse(null);
-        SaslUsers saslUsers = saslFile == null ? SaslUsers.NOBODY : SaslUsers.read(saslFile);
-        ZooKeeperHead usual = head(context, trees, Trees.USUAL, saslUsers);
-        context.services().register(ServerCommands.class, new AdminCommands(usual.words().figures()));
+        SaslUsers saslUsers = saslFile == null ? SaslUsers.NONE : SaslUsers.read(saslFile);
+        ZooKeeperHead base = createHead(context, trees, CoordinationTrees.DEFAULT_TREE, saslUsers);
+        context.services().register(ServerCommands.class, new AdminServerCommands(base.fourLetterCommands().serverStats()));
         // A client that is silent for longer than any session has none.
-        Duration idle = Duration.ofMillis(2L * usual.coordination().limits().maxSessionMs());
+        Duration idle = Duration.ofMillis(2L * base.coordination().limits().maxSessionMs());
         TcpServer<ZooKeeperConnection> server =
                 new TcpServer<>(
                         "zookeeper",
                         new TcpLimits(values.intValue(MAX_CONNECTIONS), idle),
                         true);
         List<Endpoint> endpoints = new ArrayList<>();
-        List<ZooKeeperHead> all = new ArrayList<>(List.of(usual));
+        List<ZooKeeperHead> all = new ArrayList<>(List.of(base));
         try {
             for (HeadPort port : ports()) {
                 if (port.isOn(values)) {
-                    endpoints.add(listen(server, port(context, port), usual));
+                    endpoints.add(listen(server, port(context, port), base));
                 }
             }
             List<Integer> plain = treePorts(values, TREE_PORTS);
             List<Integer> secure = TLS.isOn(values) ? treePorts(values, TLS_TREE_PORTS) : List.of();
             for (int i = 0; i < Math.max(plain.size(), secure.size()); i++) {
-                int number = Trees.USUAL + 1 + i;
-                ZooKeeperHead further = head(context, trees, number, saslUsers);
-                all.add(further);
+                int number = CoordinationTrees.DEFAULT_TREE + 1 + i;
+                ZooKeeperHead additional = createHead(context, trees, number, saslUsers);
+                all.add(additional);
                 if (i < plain.size()) {
-                    TcpPort port = ofTree(port(context, PLAIN), number, plain.get(i));
-                    endpoints.add(listen(server, port, further));
+                    TcpPort port = portForTree(port(context, PLAIN), number, plain.get(i));
+                    endpoints.add(listen(server, port, additional));
                 }
                 if (i < secure.size()) {
-                    TcpPort port = ofTree(port(context, TLS), number, secure.get(i));
-                    endpoints.add(listen(server, port, further));
+                    TcpPort port = portForTree(port(context, TLS), number, secure.get(i));
+                    endpoints.add(listen(server, port, additional));
                 }
             }
         } catch (IOException | RuntimeException e) {
@@ -202,21 +202,21 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
             throw e;
         }
         // Clients that follow the addresses would leave TLS.
-        String told = TLS.isOn(values) ? "" : PLAIN.id();
-        ConfigZnode config =
-                new ConfigZnode(
-                        usual.coordination(), context.services().get(TreeNodes.class), told);
-        return new Listening(
+        String advertisedPort = TLS.isOn(values) ? "" : PLAIN.id();
+        ConfigZnodeUpdater config =
+                new ConfigZnodeUpdater(
+                        base.coordination(), context.services().get(EnsembleMembers.class), advertisedPort);
+        return new RunningHead(
                 server,
                 List.copyOf(endpoints),
                 context.platform()
                         .threads()
                         .every(
                                 "mainstay-zookeeper",
-                                LOOK,
+                                TICK_INTERVAL,
                                 () -> {
-                                    config.look();
-                                    all.forEach(head -> head.cutOff().look());
+                                    config.update();
+                                    all.forEach(head -> head.readOnlyMode().tick());
                                 }));
     }
 
@@ -227,23 +227,23 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     }
 
     /// The same port, with another number and for another tree.
-    private static TcpPort ofTree(TcpPort usual, int tree, int port) {
+    private static TcpPort portForTree(TcpPort base, int tree, int port) {
         return new TcpPort(
-                usual.id() + "-tree-" + tree, usual.scheme(), usual.host(), port, usual.tls());
+                base.id() + "-tree-" + tree, base.scheme(), base.host(), port, base.tls());
     }
 
-    private static ZooKeeperHead head(
-            HeadContext context, Trees trees, int number, SaslUsers saslUsers) {
+    private static ZooKeeperHead createHead(
+            HeadContext context, CoordinationTrees trees, int number, SaslUsers saslUsers) {
         SettingValues values = context.settings();
         Coordination coordination = Check.present(trees.tree(number), "no tree %d", number);
-        Clients clients = new Clients(values.intValue(MAX_OF_ADDRESS));
-        coordination.onSessionEnd(clients::ended);
+        ZooKeeperConnectionRegistry clients = new ZooKeeperConnectionRegistry(values.intValue(MAX_PER_ADDRESS));
+        coordination.onSessionEnd(clients::onSessionEnded);
         TreeQuorums quorums = context.services().get(TreeQuorums.class);
         return new ZooKeeperHead(
                 coordination,
                 clients,
-                new Words(
-                        new Figures(
+                new FourLetterCommands(
+                        new ZooKeeperServerStats(
                                 coordination,
                                 clients,
                                 "3.9.4-mainstay-" + context.node().version(),
@@ -255,13 +255,13 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                         values.isOn(SKIP_ACL)),
                 saslUsers,
                 PortAuthenticator.of(context, AuthPort.ZOOKEEPER),
-                new CutOff(coordination, clients),
+                new ReadOnlyModeTracker(coordination, clients),
                 context.platform().clock());
     }
 
-    private static TcpPort port(HeadContext context, HeadPort wanted) {
+    private static TcpPort port(HeadContext context, HeadPort headPort) {
         SettingValues values = context.settings();
-        TcpPort port = TcpPort.of(context, wanted, wanted.id());
+        TcpPort port = TcpPort.of(context, headPort, headPort.id());
         TcpPort.Tls tls = port.tls();
         Path ca = values.path(CLIENT_CA).orElse(null);
         return tls == null || ca == null
@@ -282,20 +282,20 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
         Map<String, Object> configuration = new LinkedHashMap<>();
         configuration.put("clientPort", PLAIN.port(values));
         configuration.put("secureClientPort", TLS.port(values));
-        configuration.put("maxClientCnxns", values.number(MAX_OF_ADDRESS));
+        configuration.put("maxClientCnxns", values.number(MAX_PER_ADDRESS));
         configuration.put("minSessionTimeout", coordination.limits().minSessionMs());
         configuration.put("maxSessionTimeout", coordination.limits().maxSessionMs());
         configuration.put("serverId", 0);
         return configuration;
     }
 
-    private record Listening(
-            TcpServer<ZooKeeperConnection> server, List<Endpoint> endpoints, Threads.Handle looks)
+    private record RunningHead(
+            TcpServer<ZooKeeperConnection> server, List<Endpoint> endpoints, Threads.Handle ticker)
             implements Head {
 
         @Override
         public void close() {
-            looks.close();
+            ticker.close();
             server.close();
         }
     }

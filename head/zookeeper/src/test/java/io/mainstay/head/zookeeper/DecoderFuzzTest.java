@@ -2,7 +2,7 @@ package io.mainstay.head.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.head.zookeeper.wire.FrameReader;
+import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder;
 import io.mainstay.head.zookeeper.wire.JuteReader;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
 import io.mainstay.head.zookeeper.wire.OpCode;
@@ -44,7 +44,7 @@ class DecoderFuzzTest {
         to.writeInt(text.length()).writeCharSequence(text, StandardCharsets.UTF_8);
     }
 
-    private static void spoil(ByteBuf record, Random random) {
+    private static void corrupt(ByteBuf record, Random random) {
         for (int i = random.nextInt(4); i > 0; i--) {
             record.setByte(random.nextInt(record.writerIndex()), random.nextInt());
         }
@@ -54,7 +54,7 @@ class DecoderFuzzTest {
     }
 
     @Test
-    void everyRecordIsReadOrRefused() {
+    void everyRecordIsDecodedOrRejected() {
         Random random = new Random(1);
         int refused = 0;
         for (int i = 0; i < ROUNDS; i++) {
@@ -64,11 +64,11 @@ class DecoderFuzzTest {
                 record.writeInt(OpCode.CREATE).writeByte(0).writeInt(-1).writeBytes(record());
                 record.writeInt(-1).writeByte(1).writeInt(-1);
             }
-            spoil(record, random);
+            corrupt(record, random);
             try {
-                Changes.read(type, new JuteReader(record));
+                ZnodeWriteRequest.decode(type, new JuteReader(record));
                 record.readerIndex(0);
-                Handshake.read(record);
+                ZooKeeperConnectRequest.decode(record);
             } catch (MalformedRecordException expected) {
                 refused++;
             }
@@ -77,10 +77,10 @@ class DecoderFuzzTest {
     }
 
     @Test
-    void framesOfAnyBytesEndOrAreHandedOn() {
+    void arbitraryBytesYieldFramesOrCloseTheConnection() {
         Random random = new Random(2);
         for (int i = 0; i < ROUNDS / 100; i++) {
-            EmbeddedChannel channel = new EmbeddedChannel(new FrameReader(1_000));
+            EmbeddedChannel channel = new EmbeddedChannel(new ZooKeeperFrameDecoder(1_000));
             for (int part = 0; part < 10 && channel.isOpen(); part++) {
                 byte[] bytes = new byte[random.nextInt(40)];
                 random.nextBytes(bytes);

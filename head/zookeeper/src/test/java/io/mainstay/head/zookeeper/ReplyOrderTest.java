@@ -2,7 +2,7 @@ package io.mainstay.head.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.head.zookeeper.ReplyOrder.Request;
+import io.mainstay.head.zookeeper.ReplyOrder.PendingRequest;
 import io.mainstay.platform.sim.SimClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -16,118 +16,118 @@ import java.util.List;
 class ReplyOrderTest {
 
     private final List<Integer> sent = new ArrayList<>();
-    private final List<String> begun = new ArrayList<>();
-    private final List<Request> open = new ArrayList<>();
-    private boolean room = true;
+    private final List<String> started = new ArrayList<>();
+    private final List<PendingRequest> open = new ArrayList<>();
+    private boolean writable = true;
     private boolean mayWrite = true;
     private final ReplyOrder order =
             new ReplyOrder(
                     new SimClock(0),
-                    () -> room,
+                    () -> writable,
                     _ -> mayWrite,
-                    (answer, waited) -> sent.add((int) answer.readByte()));
+                    (response, waited) -> sent.add((int) response.readByte()));
 
-    private static ByteBuf answer(int number) {
+    private static ByteBuf response(int number) {
         return Unpooled.wrappedBuffer(new byte[] {(byte) number});
     }
 
     private void change(String name) {
-        order.change(request -> begin(name, request));
+        order.submitAsync(request -> begin(name, request));
     }
 
-    private void begin(String name, Request request) {
-        begun.add(name);
+    private void begin(String name, PendingRequest request) {
+        started.add(name);
         open.add(request);
     }
 
     private void read(String name, int number) {
-        order.read(
+        order.submitRead(
                 () -> {
-                    begun.add(name);
-                    return answer(number);
+                    started.add(name);
+                    return response(number);
                 });
     }
 
-    private void end(int index, int number) {
-        open.get(index).answered(answer(number));
+    private void complete(int index, int number) {
+        open.get(index).complete(response(number));
         order.advance();
     }
 
     @Test
-    void changesAreUnderWayTogetherAndAreAnsweredInOrder() {
+    void writesArePipelinedAndRespondedToInOrder() {
         change("a");
         change("b");
-        assertThat(begun).containsExactly("a", "b");
-        end(1, 2);
+        assertThat(started).containsExactly("a", "b");
+        complete(1, 2);
         assertThat(sent).isEmpty();
-        end(0, 1);
+        complete(0, 1);
         assertThat(sent).containsExactly(1, 2);
     }
 
     @Test
-    void aReadWaitsForTheChangesBeforeItAndHoldsThoseBehind() {
+    void readWaitsForEarlierWritesAndBlocksLaterOnes() {
         change("a");
         read("read", 2);
         change("b");
-        assertThat(begun).containsExactly("a");
-        end(0, 1);
-        assertThat(begun).containsExactly("a", "read", "b");
+        assertThat(started).containsExactly("a");
+        complete(0, 1);
+        assertThat(started).containsExactly("a", "read", "b");
         assertThat(sent).containsExactly(1, 2);
     }
 
     @Test
-    void aWriteWaitsUntilTheTreeTakesItAndHoldsThoseBehind() {
-        order.write(10, request -> begin("a", request));
+    void writeWaitsForCapacityAndBlocksLaterRequests() {
+        order.submitWrite(10, request -> begin("a", request));
         mayWrite = false;
-        order.write(20, request -> begin("b", request));
+        order.submitWrite(20, request -> begin("b", request));
         change("sync");
-        end(0, 1);
-        assertThat(begun).containsExactly("a");
+        complete(0, 1);
+        assertThat(started).containsExactly("a");
         assertThat(sent).containsExactly(1);
         assertThat(order.waitingBytes()).isEqualTo(20);
 
         mayWrite = true;
         order.advance();
-        assertThat(begun).containsExactly("a", "b", "sync");
+        assertThat(started).containsExactly("a", "b", "sync");
         assertThat(order.waitingBytes()).isZero();
     }
 
     @Test
-    void nothingIsReadForAClientThatDoesNotTakeItsAnswers() {
+    void readsPauseWhileTheChannelIsUnwritable() {
         change("a");
         read("read", 2);
         change("b");
-        room = false;
-        end(0, 1);
-        assertThat(begun).containsExactly("a");
+        writable = false;
+        complete(0, 1);
+        assertThat(started).containsExactly("a");
         assertThat(sent).containsExactly(1);
-        room = true;
+        writable = true;
         order.advance();
-        assertThat(begun).containsExactly("a", "read", "b");
+        assertThat(started).containsExactly("a", "read", "b");
         assertThat(sent).containsExactly(1, 2);
     }
 
     @Test
-    void nothingBeginsBehindAProofThatIsBeingChecked() {
+    void pendingAuthenticationBlocksLaterRequests() {
         change("a");
-        order.alone(request -> begin("proof", request));
+        order.submitExclusive(request -> begin("proof", request));
         change("b");
         read("read", 4);
-        assertThat(begun).containsExactly("a");
-        end(0, 1);
-        assertThat(begun).containsExactly("a", "proof");
-        end(1, 2);
-        assertThat(begun).containsExactly("a", "proof", "b");
-        end(2, 3);
+        assertThat(started).containsExactly("a");
+        complete(0, 1);
+        assertThat(started).containsExactly("a", "proof");
+        complete(1, 2);
+        assertThat(started).containsExactly("a", "proof", "b");
+        complete(2, 3);
         assertThat(sent).containsExactly(1, 2, 3, 4);
     }
 
     @Test
-    void anAnswerThatComesTooLateIsFreed() {
+    void lateResponseIsReleased() {
         change("a");
-        order.drop();
-        ByteBuf late = answer(1);
-        open.getFirst().answered(late);
+        order.discardAll();
+        ByteBuf late = response(1);
+        open.getFirst().complete(late);
         assertThat(late.refCnt()).isZero();
         assertThat(order.size()).isZero();
     }

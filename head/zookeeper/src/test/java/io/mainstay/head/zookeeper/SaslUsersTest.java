@@ -22,13 +22,13 @@ import javax.security.sasl.SaslServer;
 /// DIGEST-MD5 between the JDK's client, which ZooKeeper's is built on, and ours.
 class SaslUsersTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private SaslUsers users(String text) throws IOException {
-        return SaslUsers.read(Files.writeString(folder.resolve("users"), text));
+        return SaslUsers.read(Files.writeString(directory.resolve("users"), text));
     }
 
-    private static SaslServer proof(SaslUsers users, String password) throws SaslException {
+    private static SaslServer authenticate(SaslUsers users, String password) throws SaslException {
         SaslClient client =
                 Sasl.createSaslClient(
                         new String[] {"DIGEST-MD5"},
@@ -48,7 +48,7 @@ class SaslUsersTest {
                                 }
                             }
                         });
-        SaslServer server = users.begin();
+        SaslServer server = users.newServer();
         byte[] challenge = server.evaluateResponse(new byte[0]);
         byte[] last = server.evaluateResponse(client.evaluateChallenge(challenge));
         client.evaluateChallenge(last);
@@ -56,14 +56,14 @@ class SaslUsersTest {
     }
 
     @Test
-    void whoKnowsThePasswordIsLetIn() throws Exception {
+    void onlyTheCorrectPasswordAuthenticates() throws Exception {
         SaslUsers users = users("\ufeff# clients\r\n\r\nann:a:b\r\n");
-        assertThat(proof(users, "a:b").getAuthorizationID()).isEqualTo("ann");
-        assertThatThrownBy(() -> proof(users, "x")).isInstanceOf(SaslException.class);
+        assertThat(authenticate(users, "a:b").getAuthorizationID()).isEqualTo("ann");
+        assertThatThrownBy(() -> authenticate(users, "x")).isInstanceOf(SaslException.class);
     }
 
     @Test
-    void aLineThatIsNoneIsNamed() {
+    void malformedLineIsReportedWithItsNumber() {
         assertThatThrownBy(() -> users("ann:a\nben\n"))
                 .hasMessageEndingWith("users, line 2: a line is NAME:PASSWORD");
     }

@@ -1,12 +1,12 @@
 package io.mainstay.head.zookeeper;
 
-import static io.mainstay.head.zookeeper.SimulatedServer.MS;
-import static io.mainstay.head.zookeeper.SimulatedServer.SESSION_MS;
+import static io.mainstay.head.zookeeper.SimulatedZooKeeperServer.MS;
+import static io.mainstay.head.zookeeper.SimulatedZooKeeperServer.SESSION_MS;
 import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.coordination.tree.Acl;
-import io.mainstay.coordination.tree.Identity;
-import io.mainstay.head.zookeeper.wire.ErrorCode;
+import io.mainstay.coordination.tree.AclIdentity;
+import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
 import io.mainstay.head.zookeeper.wire.JuteWriter;
 import io.mainstay.head.zookeeper.wire.OpCode;
 import io.netty.buffer.ByteBuf;
@@ -29,36 +29,36 @@ final class SimulatedWireClient {
 
     private static final String REGISTER = "/register";
     private static final long STEP = 20 * MS;
-    private static final long BEAT = SESSION_MS * MS / 4;
-    private static final long SILENCE = SESSION_MS * MS * 2 / 3;
+    private static final long HEARTBEAT = SESSION_MS * MS / 4;
+    private static final long READ_TIMEOUT = SESSION_MS * MS * 2 / 3;
     private static final int EVENT_XID = -1;
     private static final int PING_XID = -2;
     private static final int SET_WATCHES_XID = -8;
     private static final int PASSWORD_BYTES = 16;
-    private static final int MOST_REQUESTS = 4;
+    private static final int MAX_REQUESTS = 4;
 
     /// In a `Stat`.
     private static final int MZXID_AT = Long.BYTES;
 
     private static final int VERSION_AT = 4 * Long.BYTES;
 
-    private final Shared shared;
-    private final Supplier<List<SimulatedServer>> servers;
+    private final SharedObservations shared;
+    private final Supplier<List<SimulatedZooKeeperServer>> servers;
     private final RandomGenerator random;
-    private final boolean canOnlyRead;
+    private final boolean canBeReadOnly;
 
     /// Requests without an answer, in order.
     private final ArrayDeque<Request> requests = new ArrayDeque<>();
 
-    private @Nullable SimulatedServer server;
-    private @Nullable SimulatedLine line;
+    private @Nullable SimulatedZooKeeperServer server;
+    private @Nullable SimulatedZooKeeperSocket socket;
     private boolean isConnected;
 
     /// What comes of an earlier connection is nobody's.
     private int attempt;
 
-    private long heardAt;
-    private long nextBeat;
+    private long lastReceivedAt;
+    private long nextHeartbeat;
     private long session;
     private byte[] password = new byte[PASSWORD_BYTES];
 
@@ -71,18 +71,18 @@ final class SimulatedWireClient {
     private int xid;
 
     /// It is to be told of the next change after [#watchedZxid].
-    private boolean watches;
+    private boolean isWatching;
 
     private long watchedZxid;
 
     /// What its watch has led it to.
-    int followed = -1;
+    int followedVersion = -1;
 
     int events;
-    int onlyRead;
+    int readOnlyConnects;
 
     /// What all clients know together.
-    static final class Shared {
+    static final class SharedObservations {
         /// The highest version that somebody was told.
         int version = -1;
 
@@ -91,83 +91,83 @@ final class SimulatedWireClient {
     }
 
     /// @param answer of a good answer, behind its header
-    private record Request(int xid, Consumer<ByteBuf> answer) {}
+    private record Request(int xid, Consumer<ByteBuf> onResponse) {}
 
     SimulatedWireClient(
-            Shared shared, Supplier<List<SimulatedServer>> servers, RandomGenerator random) {
+            SharedObservations shared, Supplier<List<SimulatedZooKeeperServer>> servers, RandomGenerator random) {
         this.shared = shared;
         this.servers = servers;
         this.random = random;
-        this.canOnlyRead = random.nextBoolean();
+        this.canBeReadOnly = random.nextBoolean();
     }
 
     /// `now` is when it happens.
     void step(long now, BiConsumer<Long, Runnable> later) {
-        if (line == null) {
+        if (socket == null) {
             if (random.nextInt(4) == 0) {
                 connect(now);
             }
-        } else if (server == null || !server.host.isAlive() || now - heardAt > SILENCE) {
-            leave();
+        } else if (server == null || !server.host.isAlive() || now - lastReceivedAt > READ_TIMEOUT) {
+            disconnect();
         } else if (random.nextInt(200) == 0 && !shared.isQuiet) {
-            leave();
+            disconnect();
         } else if (isConnected) {
-            if (now >= nextBeat) {
-                nextBeat = now + BEAT;
+            if (now >= nextHeartbeat) {
+                nextHeartbeat = now + HEARTBEAT;
                 send(PING_XID, OpCode.PING, out -> {});
             }
-            if (requests.size() < MOST_REQUESTS) {
-                ask();
+            if (requests.size() < MAX_REQUESTS) {
+                sendNextRequest();
             }
         }
         later.accept(STEP, () -> step(now + STEP, later));
     }
 
-    private void leave() {
-        if (line != null) {
-            line.drop();
+    private void disconnect() {
+        if (socket != null) {
+            socket.drop();
         }
-        line = null;
+        socket = null;
         isConnected = false;
         attempt++;
         requests.clear();
     }
 
     private void connect(long now) {
-        List<SimulatedServer> all = servers.get();
-        SimulatedServer chosen = all.isEmpty() ? null : all.get(random.nextInt(all.size()));
+        List<SimulatedZooKeeperServer> all = servers.get();
+        SimulatedZooKeeperServer chosen = all.isEmpty() ? null : all.get(random.nextInt(all.size()));
         ZooKeeperHead head = chosen == null ? null : chosen.head();
         if (chosen == null || head == null) {
             return;
         }
         int own = ++attempt;
-        heardAt = now;
+        lastReceivedAt = now;
         server = chosen;
-        SimulatedLine opened =
-                new SimulatedLine(
+        SimulatedZooKeeperSocket opened =
+                new SimulatedZooKeeperSocket(
                         chosen.host,
                         head,
                         frame -> {
                             if (own == attempt) {
-                                heardAt = chosen.host.nanos();
-                                take(frame);
+                                lastReceivedAt = chosen.host.nanos();
+                                onFrame(frame);
                             }
                         },
                         () -> {
                             if (own == attempt) {
-                                leave();
+                                disconnect();
                             }
                         });
-        line = opened;
+        socket = opened;
         opened.send(
                 frame(
                         out ->
-                                out.number(0)
-                                        .longNumber(seenZxid)
-                                        .number(SESSION_MS)
-                                        .longNumber(session)
-                                        .bytes(password)
-                                        .flag(canOnlyRead)));
+                                out.writeInt(0)
+                                        .writeLong(seenZxid)
+                                        .writeInt(SESSION_MS)
+                                        .writeLong(session)
+                                        .writeBuffer(password)
+                                        .writeBool(canBeReadOnly)));
     }
 
     private static ByteBuf frame(Consumer<JuteWriter> record) {
@@ -177,44 +177,44 @@ final class SimulatedWireClient {
     }
 
     private void send(int number, int type, Consumer<JuteWriter> record) {
-        if (line != null) {
-            line.send(
+        if (socket != null) {
+            socket.send(
                     frame(
                             out -> {
-                                out.number(number).number(type);
+                                out.writeInt(number).writeInt(type);
                                 record.accept(out);
                             }));
         }
     }
 
-    private void request(int type, Consumer<JuteWriter> record, Consumer<ByteBuf> answer) {
-        requests.add(new Request(++xid, answer));
+    private void request(int type, Consumer<JuteWriter> record, Consumer<ByteBuf> response) {
+        requests.add(new Request(++xid, response));
         send(xid, type, record);
     }
 
-    private void take(ByteBuf frame) {
+    private void onFrame(ByteBuf frame) {
         if (!isConnected) {
-            welcomed(frame);
+            onConnectResponse(frame);
             return;
         }
         int number = frame.readInt();
         long zxid = frame.readLong();
         int error = frame.readInt();
         if (number == EVENT_XID) {
-            watches = false;
+            isWatching = false;
             events++;
         } else if (number != PING_XID) {
             require(zxid >= seenZxid, "an answer shows %x after %x", zxid, seenZxid);
             seenZxid = zxid;
             Request first = requests.remove();
             require(first.xid == number, "answer %d came in the place of %d", number, first.xid);
-            if (error == ErrorCode.OK) {
-                first.answer.accept(frame);
+            if (error == ZooKeeperErrorCode.OK) {
+                first.onResponse.accept(frame);
             }
         }
     }
 
-    private void welcomed(ByteBuf frame) {
+    private void onConnectResponse(ByteBuf frame) {
         frame.skipBytes(Integer.BYTES);
         if (frame.readInt() == 0) {
             // The session is over. An application begins anew, and knows nothing.
@@ -222,35 +222,35 @@ final class SimulatedWireClient {
             password = new byte[PASSWORD_BYTES];
             seenZxid = 0;
             registerZxid = 0;
-            watches = false;
-            leave();
+            isWatching = false;
+            disconnect();
             return;
         }
         long id = frame.readLong();
         byte[] secret = new byte[frame.readInt()];
         frame.readBytes(secret);
         if (frame.readBoolean()) {
-            onlyRead++;
+            readOnlyConnects++;
         } else {
             session = id;
             password = secret;
         }
         isConnected = true;
-        if (watches) {
-            requests.add(new Request(SET_WATCHES_XID, answer -> {}));
+        if (isWatching) {
+            requests.add(new Request(SET_WATCHES_XID, response -> {}));
             send(
                     SET_WATCHES_XID,
                     OpCode.SET_WATCHES,
                     out ->
-                            out.longNumber(seenZxid)
-                                    .texts(List.of(REGISTER))
-                                    .texts(List.of())
-                                    .texts(List.of()));
+                            out.writeLong(seenZxid)
+                                    .writeStrings(List.of(REGISTER))
+                                    .writeStrings(List.of())
+                                    .writeStrings(List.of()));
         }
     }
 
-    private void ask() {
-        if (!watches) {
+    private void sendNextRequest() {
+        if (!isWatching) {
             read(true, 0);
         }
         if (shared.isQuiet) {
@@ -263,27 +263,27 @@ final class SimulatedWireClient {
                 int before = shared.version;
                 // It fails where the node has lost the others, and the read behind it shows less.
                 boolean[] synced = {false};
-                request(OpCode.SYNC, out -> out.text(REGISTER), answer -> synced[0] = true);
+                request(OpCode.SYNC, out -> out.writeString(REGISTER), response -> synced[0] = true);
                 request(
                         OpCode.GET_DATA,
-                        out -> out.text(REGISTER).flag(false),
-                        answer -> shown(stat(answer), synced[0] ? before : -1));
+                        out -> out.writeString(REGISTER).writeBool(false),
+                        response -> checkStat(stat(response), synced[0] ? before : -1));
             }
             default -> {}
         }
     }
 
-    private void read(boolean watch, int least) {
+    private void read(boolean watch, int min) {
         request(
                 OpCode.GET_DATA,
-                out -> out.text(REGISTER).flag(watch),
-                answer -> {
-                    ByteBuf stat = stat(answer);
-                    shown(stat, least);
+                out -> out.writeString(REGISTER).writeBool(watch),
+                response -> {
+                    ByteBuf stat = stat(response);
+                    checkStat(stat, min);
                     if (watch) {
-                        watches = true;
+                        isWatching = true;
                         watchedZxid = registerZxid;
-                        followed = version(stat);
+                        followedVersion = version(stat);
                     }
                 });
     }
@@ -294,35 +294,35 @@ final class SimulatedWireClient {
             request(
                     OpCode.CREATE_2,
                     out ->
-                            out.text(REGISTER)
-                                    .bytes(new byte[1])
-                                    .access(List.of(new Acl(Acl.ALL, Identity.ANYONE)))
-                                    .number(0),
-                    answer -> shared.version = Math.max(0, shared.version));
+                            out.writeString(REGISTER)
+                                    .writeBuffer(new byte[1])
+                                    .writeAcl(List.of(new Acl(Acl.ALL, AclIdentity.ANYONE)))
+                                    .writeInt(0),
+                    response -> shared.version = Math.max(0, shared.version));
         } else {
             request(
                     OpCode.SET_DATA,
-                    out -> out.text(REGISTER).bytes(new byte[1]).number(-1),
-                    answer -> shown(answer, before + 1));
+                    out -> out.writeString(REGISTER).writeBuffer(new byte[1]).writeInt(-1),
+                    response -> checkStat(response, before + 1));
         }
     }
 
     /// Behind the data.
-    private static ByteBuf stat(ByteBuf answer) {
-        return answer.skipBytes(Math.max(0, answer.readInt()));
+    private static ByteBuf stat(ByteBuf response) {
+        return response.skipBytes(Math.max(0, response.readInt()));
     }
 
     private static int version(ByteBuf stat) {
         return stat.getInt(stat.readerIndex() + VERSION_AT);
     }
 
-    private void shown(ByteBuf stat, int least) {
+    private void checkStat(ByteBuf stat, int min) {
         long zxid = stat.getLong(stat.readerIndex() + MZXID_AT);
         int version = version(stat);
         require(zxid >= registerZxid, "it saw %x, and then %x", registerZxid, zxid);
-        require(version >= least, "version %d was told after %d", version, least);
+        require(version >= min, "version %d was told after %d", version, min);
         require(
-                !watches || zxid <= watchedZxid,
+                !isWatching || zxid <= watchedZxid,
                 "an answer shows change %x, and the watch from %x on has not told it",
                 zxid,
                 watchedZxid);

@@ -26,23 +26,23 @@ class WireSimulationTest {
     private static final int CLIENTS = 3;
 
     @Test
-    void noWatchIsLostAndNobodySeesThePast() {
-        Wire sum = new Wire();
+    void noWatchIsLostAndReadsNeverGoBackInTime() {
+        WireWorkload sum = new WireWorkload();
         SimulationRunner.run(
                 "head/zookeeper WireSimulationTest#noWatchIsLostAndNobodySeesThePast",
                 3,
                 3,
                 () -> FaultMix.withGoodClocks(8_000, 100),
-                () -> new Wire(sum));
+                () -> new WireWorkload(sum));
         assertThat(sum.events).isGreaterThan(100);
         assertThat(sum.onlyRead).isPositive();
     }
 
     /// The clients of one tree, and its nodes.
-    private static final class Tree {
+    private static final class SimulatedEnsemble {
         final SimulatedRpcNetwork links = new SimulatedRpcNetwork();
-        final TreeMap<Integer, SimulatedServer> servers = new TreeMap<>();
-        final SimulatedWireClient.Shared shared = new SimulatedWireClient.Shared();
+        final TreeMap<Integer, SimulatedZooKeeperServer> servers = new TreeMap<>();
+        final SimulatedWireClient.SharedObservations shared = new SimulatedWireClient.SharedObservations();
         final List<SimulatedWireClient> clients = new ArrayList<>();
 
         private void begin(SimHost host) {
@@ -56,29 +56,29 @@ class WireSimulationTest {
         }
 
         private boolean allKnow() {
-            return clients.stream().allMatch(client -> client.followed >= shared.version);
+            return clients.stream().allMatch(client -> client.followedVersion >= shared.version);
         }
     }
 
-    private static final class Wire implements SimWorkload {
+    private static final class WireWorkload implements SimWorkload {
 
-        private final Wire sum;
-        private final TreeMap<Integer, Tree> trees = new TreeMap<>();
+        private final WireWorkload sum;
+        private final TreeMap<Integer, SimulatedEnsemble> trees = new TreeMap<>();
         private int events;
         private int onlyRead;
 
-        Wire() {
+        WireWorkload() {
             this.sum = this;
         }
 
-        Wire(Wire sum) {
+        WireWorkload(WireWorkload sum) {
             this.sum = sum;
         }
 
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {
-            SimulatedServer server = new SimulatedServer(host);
-            trees.computeIfAbsent(group, first -> new Tree()).servers.put(host.node(), server);
+            SimulatedZooKeeperServer server = new SimulatedZooKeeperServer(host);
+            trees.computeIfAbsent(group, first -> new SimulatedEnsemble()).servers.put(host.node(), server);
             return List.of(server.machine);
         }
 
@@ -86,7 +86,7 @@ class WireSimulationTest {
         public void onNodeStarted(SimHost host) {
             trees.forEach(
                     (group, tree) -> {
-                        SimulatedServer server = tree.servers.get(host.node());
+                        SimulatedZooKeeperServer server = tree.servers.get(host.node());
                         if (server != null) {
                             server.start(group, tree.links.link(host));
                         }
@@ -107,7 +107,7 @@ class WireSimulationTest {
                     MachineId.COORDINATION,
                     CoordinationCommandCodec.LEVEL,
                     CoordinationCommandCodec.encode(
-                            new CoordinationCommand.Count("counter", random.nextInt(5) - 2)));
+                            new CoordinationCommand.AddToCounter("counter", random.nextInt(5) - 2)));
         }
 
         @Override
@@ -117,13 +117,13 @@ class WireSimulationTest {
 
         @Override
         public boolean isSettled() {
-            if (!trees.values().stream().allMatch(Tree::allKnow)) {
+            if (!trees.values().stream().allMatch(SimulatedEnsemble::allKnow)) {
                 return false;
             }
-            for (Tree tree : trees.values()) {
+            for (SimulatedEnsemble tree : trees.values()) {
                 for (SimulatedWireClient client : tree.clients) {
                     sum.events += client.events;
-                    sum.onlyRead += client.onlyRead;
+                    sum.onlyRead += client.readOnlyConnects;
                 }
             }
             return true;
@@ -140,7 +140,7 @@ class WireSimulationTest {
                                                     "a client of group %d followed the register to %d, it has %d%n"
                                                             .formatted(
                                                                     group,
-                                                                    client.followed,
+                                                                    client.followedVersion,
                                                                     tree.shared.version))));
             return waiting.toString();
         }

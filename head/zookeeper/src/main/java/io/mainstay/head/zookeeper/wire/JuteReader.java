@@ -1,7 +1,7 @@
 package io.mainstay.head.zookeeper.wire;
 
 import io.mainstay.coordination.tree.Acl;
-import io.mainstay.coordination.tree.Identity;
+import io.mainstay.coordination.tree.AclIdentity;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -22,25 +22,25 @@ public final class JuteReader {
         this.in = in;
     }
 
-    private void need(int bytes) throws MalformedRecordException {
+    private void require(int bytes) throws MalformedRecordException {
         if (in.readableBytes() < bytes) {
             throw new MalformedRecordException(
                     "%d bytes are missing".formatted(bytes - in.readableBytes()));
         }
     }
 
-    public int number() throws MalformedRecordException {
-        need(Integer.BYTES);
+    public int readInt() throws MalformedRecordException {
+        require(Integer.BYTES);
         return in.readInt();
     }
 
-    public long longNumber() throws MalformedRecordException {
-        need(Long.BYTES);
+    public long readLong() throws MalformedRecordException {
+        require(Long.BYTES);
         return in.readLong();
     }
 
-    public boolean flag() throws MalformedRecordException {
-        need(1);
+    public boolean readBool() throws MalformedRecordException {
+        require(1);
         return in.readByte() != 0;
     }
 
@@ -49,16 +49,16 @@ public final class JuteReader {
     }
 
     /// Text; an absent one is empty.
-    public String text() throws MalformedRecordException {
-        int length = length(1);
+    public String readString() throws MalformedRecordException {
+        int length = readLength(1);
         if (length <= 0) {
             return "";
         }
         return in.readCharSequence(length, StandardCharsets.UTF_8).toString();
     }
 
-    public byte @Nullable [] bytes() throws MalformedRecordException {
-        int length = length(1);
+    public byte @Nullable [] readBuffer() throws MalformedRecordException {
+        int length = readLength(1);
         if (length < 0) {
             return null;
         }
@@ -67,31 +67,31 @@ public final class JuteReader {
         return bytes;
     }
 
-    private int length(int leastBytes) throws MalformedRecordException {
-        int length = number();
-        if (length < -1 || length > in.readableBytes() / leastBytes) {
+    private int readLength(int minElementBytes) throws MalformedRecordException {
+        int length = readInt();
+        if (length < -1 || length > in.readableBytes() / minElementBytes) {
             throw new MalformedRecordException("a length of " + length);
         }
         return length;
     }
 
-    public List<String> texts() throws MalformedRecordException {
-        int count = Math.max(0, length(Integer.BYTES));
-        List<String> texts = new ArrayList<>(count);
+    public List<String> readStrings() throws MalformedRecordException {
+        int count = Math.max(0, readLength(Integer.BYTES));
+        List<String> strings = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            texts.add(text());
+            strings.add(readString());
         }
-        return texts;
+        return strings;
     }
 
-    public List<Acl> access() throws MalformedRecordException {
-        int count = Math.max(0, length(3 * Integer.BYTES));
-        List<Acl> access = new ArrayList<>(count);
+    public List<Acl> readAcl() throws MalformedRecordException {
+        int count = Math.max(0, readLength(3 * Integer.BYTES));
+        List<Acl> acl = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            int permissions = number();
-            String scheme = text();
-            access.add(new Acl(permissions, new Identity(scheme, text())));
+            int permissions = readInt();
+            String scheme = readString();
+            acl.add(new Acl(permissions, new AclIdentity(scheme, readString())));
         }
-        return access;
+        return acl;
     }
 }

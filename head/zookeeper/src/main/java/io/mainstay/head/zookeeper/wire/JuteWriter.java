@@ -1,7 +1,7 @@
 package io.mainstay.head.zookeeper.wire;
 
 import io.mainstay.coordination.tree.Acl;
-import io.mainstay.coordination.tree.Children;
+import io.mainstay.coordination.tree.ZnodeChildren;
 import io.mainstay.coordination.tree.Znode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -24,75 +24,75 @@ public final class JuteWriter {
         return out.readableBytes();
     }
 
-    public JuteWriter number(int value) {
+    public JuteWriter writeInt(int value) {
         out.writeInt(value);
         return this;
     }
 
-    public JuteWriter longNumber(long value) {
+    public JuteWriter writeLong(long value) {
         out.writeLong(value);
         return this;
     }
 
-    public JuteWriter flag(boolean value) {
+    public JuteWriter writeBool(boolean value) {
         out.writeByte(value ? 1 : 0);
         return this;
     }
 
-    public JuteWriter text(String value) {
+    public JuteWriter writeString(String value) {
         int length = out.writerIndex();
         out.writeInt(0);
         out.setInt(length, ByteBufUtil.writeUtf8(out, value));
         return this;
     }
 
-    public JuteWriter bytes(byte @Nullable [] value) {
+    public JuteWriter writeBuffer(byte @Nullable [] value) {
         if (value == null) {
-            return number(-1);
+            return writeInt(-1);
         }
         out.writeInt(value.length).writeBytes(value);
         return this;
     }
 
     /// What a znode holds.
-    public JuteWriter data(Znode node) {
-        return node.hasData() ? node.readData(this::bytes) : number(-1);
+    public JuteWriter writeData(Znode node) {
+        return node.hasData() ? node.readData(this::writeBuffer) : writeInt(-1);
     }
 
-    private JuteWriter bytes(byte[] value, int from, int length) {
+    private JuteWriter writeBuffer(byte[] value, int from, int length) {
         out.writeInt(length).writeBytes(value, from, length);
         return this;
     }
 
-    public JuteWriter texts(Collection<String> values) {
-        number(values.size());
-        values.forEach(this::text);
+    public JuteWriter writeStrings(Collection<String> values) {
+        writeInt(values.size());
+        values.forEach(this::writeString);
         return this;
     }
 
-    public JuteWriter names(Children children) {
-        number(children.size());
-        children.forEach(child -> text(child.name()));
+    public JuteWriter writeChildNames(ZnodeChildren children) {
+        writeInt(children.size());
+        children.forEach(child -> writeString(child.name()));
         return this;
     }
 
-    public JuteWriter access(List<Acl> access) {
-        number(access.size());
-        for (Acl acl : access) {
-            number(acl.permissions()).text(acl.who().scheme()).text(acl.who().id());
+    public JuteWriter writeAcl(List<Acl> entries) {
+        writeInt(entries.size());
+        for (Acl entry : entries) {
+            writeInt(entry.permissions()).writeString(entry.identity().scheme()).writeString(entry.identity().id());
         }
         return this;
     }
 
     /// ZooKeeper's `Stat`: 68 bytes.
-    public JuteWriter stat(Znode node) {
+    public JuteWriter writeStat(Znode node) {
         out.writeLong(node.czxid())
                 .writeLong(node.mzxid())
                 .writeLong(node.ctimeMs())
                 .writeLong(node.mtimeMs())
                 .writeInt(node.version())
                 .writeInt(node.childVersion())
-                .writeInt(node.accessVersion())
+                .writeInt(node.aclVersion())
                 .writeLong(node.session())
                 .writeInt(node.dataLength())
                 .writeInt(node.children().size())

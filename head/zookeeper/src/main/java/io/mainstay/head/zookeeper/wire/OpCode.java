@@ -40,7 +40,7 @@ public final class OpCode {
     private OpCode() {}
 
     /// Four letters for people, as ZooKeeper shows them.
-    public static String word(int type) {
+    public static String abbreviation(int type) {
         return switch (type) {
             case 0 -> "NA";
             case CREATE, CREATE_2, CREATE_CONTAINER, CREATE_TTL -> "CREA";

@@ -1,0 +1,216 @@
+package io.mainstay.coordination.service;
+
+import io.mainstay.coordination.api.SessionView;
+import io.mainstay.coordination.state.CoordinationMachine;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.platform.Clock;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+
+/// Ends sessions of which nobody has heard for their time, while this node leads their raft group. Otherwise it tells the node that leads who was heard here.
+///
+/// A [#beat] is a promise: once it is answered, the session lives for its whole time from the call on, whoever leads meanwhile. So a client that counts its time from
+/// there knows that its session may be over no later than anybody else does. It holds because
+/// - the leader notes the beat first and then asks a majority whether it still leads: who leads after that gives every session its whole time anew;
+/// - what the leader decides about silent sessions it decides before it looks whether the beat came too late, or it sees the beat.
+final class SessionTracker {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SessionTracker.class);
+
+    /// After which a beat is given up: its client had better ask another node. Longer than another leader takes.
+    private static final long HEARTBEAT_TIMEOUT_NANOS = 3_000_000_000L;
+
+    /// So many are looked at in each tick; of more in every second one, and so on, and then silence lasts that much longer.
+    private static final int SESSIONS_PER_TICK = 10_000;
+
+    private static final int MAX_TICKS_BETWEEN_CHECKS = 5;
+
+    private final Clock time;
+    private final CoordinationMachine machine;
+    private final RaftGroup group;
+    private final PeerRpc rpc;
+    private final RpcMethod<List<Long>, SessionHeartbeatResponse> heartbeatRpc;
+    private final SessionCloser closer;
+    private final SessionExpiryClock expiryClock = new SessionExpiryClock();
+    private final ConcurrentLinkedQueue<PendingHeartbeat> heartbeats = new ConcurrentLinkedQueue<>();
+
+    /// Sessions whose end is under way. Marks are put under the lock of this.
+    private final ConcurrentHashMap<Long, Boolean> expiring = new ConcurrentHashMap<>();
+
+    private volatile int leadingTerm = -1;
+
+    /// The term whose sessions the clock watches. Ticker only.
+    private int trackedTerm = -1;
+
+    /// Ticker only.
+    private int ticks;
+
+    /// @param done whether the session lives
+    private record PendingHeartbeat(long session, long receivedNanos, Consumer<Boolean> done) {}
+
+    /// Proposes the end of a session.
+    interface SessionCloser {
+        void close(SessionView session, Runnable done);
+    }
+
+    SessionTracker(
+            Clock time,
+            CoordinationMachine machine,
+            RaftGroup group,
+            PeerRpc rpc,
+            RpcMethod<List<Long>, SessionHeartbeatResponse> heartbeatRpc,
+            SessionCloser closer) {
+        this.time = time;
+        this.machine = machine;
+        this.group = group;
+        this.rpc = rpc;
+        this.heartbeatRpc = heartbeatRpc;
+        this.closer = closer;
+        rpc.serve(heartbeatRpc, (node, sessions, done) -> onForwardedHeartbeats(sessions, done));
+        group.addListener(
+                new RaftGroup.LeadershipListener() {
+                    @Override
+                    public void onLeadershipGained(int term) {
+                        leadingTerm = term;
+                    }
+
+                    @Override
+                    public void onLeadershipLost(int term) {
+                        leadingTerm = -1;
+                    }
+                });
+    }
+
+    boolean isLeader() {
+        return leadingTerm >= 0;
+    }
+
+    /// Notes a sign of life. Any thread.
+    void touch(long session) {
+        // What strangers make up is not remembered.
+        if (machine.session(session) != null) {
+            expiryClock.touch(session, time.nanoTime());
+        }
+    }
+
+    /// See [io.mainstay.coordination.api.Coordination#beat].
+    void heartbeat(long session, Consumer<Boolean> done) {
+        touch(session);
+        if (isLeader() && group.status().voters().size() == 1) {
+            done.accept(isAlive(session));
+        } else {
+            heartbeats.add(new PendingHeartbeat(session, time.nanoTime(), done));
+        }
+    }
+
+    private synchronized boolean isAlive(long session) {
+        // In this order: a mark goes when the session has gone.
+        return !expiring.containsKey(session) && machine.session(session) != null;
+    }
+
+    void tick(long now) {
+        List<PendingHeartbeat> batch = new ArrayList<>();
+        for (PendingHeartbeat heartbeat = heartbeats.poll(); heartbeat != null; heartbeat = heartbeats.poll()) {
+            batch.add(heartbeat);
+        }
+        int term = leadingTerm;
+        if (term < 0) {
+            trackedTerm = -1;
+            forwardToLeader(batch);
+            return;
+        }
+        if (trackedTerm != term) {
+            trackedTerm = term;
+            expiryClock.onLeadershipGained(now);
+        }
+        if (!batch.isEmpty()) {
+            confirmLeadership(
+                    term,
+                    () -> batch.forEach(heartbeat -> heartbeat.done.accept(isAlive(heartbeat.session))),
+                    () -> retryOrFail(batch));
+        }
+        int ticksPerCheck = 1 + machine.sessions().size() / SESSIONS_PER_TICK;
+        if (++ticks % Math.min(ticksPerCheck, MAX_TICKS_BETWEEN_CHECKS) != 0) {
+            return;
+        }
+        for (SessionView session : markExpired(now)) {
+            LOG.info(
+                    "session 0x{} ends: nothing was heard of it for {} ms",
+                    Long.toHexString(session.id()),
+                    session.timeoutMs());
+            closer.close(session, () -> expiring.remove(session.id()));
+        }
+    }
+
+    private synchronized List<SessionView> markExpired(long now) {
+        List<SessionView> expired = new ArrayList<>(expiryClock.findExpired(now, machine.sessions()));
+        expired.removeIf(session -> expiring.putIfAbsent(session.id(), true) != null);
+        return expired;
+    }
+
+    /// Runs `sure` if this node still leads in `term` after this call, with everything applied that was committed before; else `unsure`.
+    private void confirmLeadership(int term, Runnable onConfirmed, Runnable onUnconfirmed) {
+        group.awaitReadable(() -> (leadingTerm == term ? onConfirmed : onUnconfirmed).run(), reason -> onUnconfirmed.run());
+    }
+
+    private void forwardToLeader(List<PendingHeartbeat> batch) {
+        TreeSet<Long> sessions = new TreeSet<>(expiryClock.drainTouched());
+        batch.forEach(heartbeat -> sessions.add(heartbeat.session));
+        if (sessions.isEmpty()) {
+            return;
+        }
+        int leader = group.status().leader();
+        if (leader < 0) {
+            // Who leads next gives every session its whole time.
+            retryOrFail(batch);
+            return;
+        }
+        rpc.call(leader, heartbeatRpc, List.copyOf(sessions), response -> onLeaderResponse(batch, response));
+    }
+
+    private void onLeaderResponse(List<PendingHeartbeat> batch, Optional<SessionHeartbeatResponse> response) {
+        if (response.isEmpty() || !response.get().fromLeader()) {
+            retryOrFail(batch);
+        } else {
+            batch.forEach(heartbeat -> heartbeat.done.accept(!response.get().ended().contains(heartbeat.session)));
+        }
+    }
+
+    private void retryOrFail(List<PendingHeartbeat> unconfirmed) {
+        for (PendingHeartbeat heartbeat : unconfirmed) {
+            if (time.nanoTime() - heartbeat.receivedNanos < HEARTBEAT_TIMEOUT_NANOS) {
+                heartbeats.add(heartbeat);
+            } else {
+                heartbeat.done.accept(false);
+            }
+        }
+    }
+
+    private void onForwardedHeartbeats(List<Long> sessions, Consumer<SessionHeartbeatResponse> done) {
+        int term = leadingTerm;
+        if (term < 0) {
+            done.accept(SessionHeartbeatResponse.NOT_LEADER);
+            return;
+        }
+        sessions.forEach(this::touch);
+        confirmLeadership(
+                term,
+                () ->
+                        done.accept(
+                                new SessionHeartbeatResponse(
+                                        true,
+                                        sessions.stream().filter(one -> !isAlive(one)).toList())),
+                () -> done.accept(SessionHeartbeatResponse.NOT_LEADER));
+    }
+}

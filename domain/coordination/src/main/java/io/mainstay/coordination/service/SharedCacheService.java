@@ -1,0 +1,303 @@
+package io.mainstay.coordination.service;
+
+import io.mainstay.coordination.api.SharedCaches;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.CoordinationError;
+import io.mainstay.coordination.api.CreateMode;
+import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.service.CacheEntry.Kind;
+import io.mainstay.coordination.tree.Acl;
+import io.mainstay.coordination.tree.AclIdentity;
+import io.mainstay.coordination.tree.Znode;
+import io.mainstay.coordination.tree.ZnodeTree;
+import io.mainstay.platform.Clock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/// Each key is a znode with a time to live, `/mainstay/cache/<cache>/<key>`. Who changes it from "nothing" to "task" makes the text; the change's zxid is the token. Every
+/// step names the version that it has seen, so of two that want the same one gets it.
+final class SharedCacheService implements SharedCaches {
+
+    private static final String ROOT_PARENT = "/mainstay";
+    private static final String ROOT = ROOT_PARENT + "/cache";
+    private static final List<AclIdentity> OPERATOR = List.of(AclIdentity.SUPER);
+
+    /// They are for caches, not for clients of ZooKeeper: no password has this digest.
+    private static final List<Acl> DENY_ALL =
+            List.of(new Acl(Acl.ALL, new AclIdentity("digest", "cache:none")));
+
+    /// A znode outlives what it holds, so that who comes late finds out.
+    private static final long TTL_MARGIN_MS = 60_000;
+
+    /// The tree is in memory: what it may take with everything else in there.
+    private static final long MAX_TREE_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+    private static final int MAX_RETRIES = 10;
+
+    private final Coordination coordination;
+    private final Clock clock;
+    private final RandomGenerator random;
+    private final ConcurrentLinkedQueue<Lookup> waiting = new ConcurrentLinkedQueue<>();
+
+    SharedCacheService(Coordination coordination, Clock clock, RandomGenerator random) {
+        this.coordination = coordination;
+        this.clock = clock;
+        this.random = random;
+    }
+
+    /// @param untilNanos it waits no longer
+    /// @param tries left, if others are quicker each time
+    private record Lookup(LookupRequest request, long deadlineNanos, int retriesLeft, Consumer<LookupResult> done) {
+
+        Lookup retry() {
+            return new Lookup(request, deadlineNanos, retriesLeft - 1, done);
+        }
+    }
+
+    /// Any text is a good name.
+    private static String encodeSegment(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace(".", "%2E");
+    }
+
+    private static String path(String cache, String key) {
+        return ROOT + "/" + encodeSegment(cache) + "/" + encodeSegment(key);
+    }
+
+    /// Looks again for those who wait. From time to time, on one thread.
+    void tick() {
+        for (int left = waiting.size(); left > 0; left--) {
+            Lookup one = waiting.poll();
+            if (one != null) {
+                attemptLookup(one);
+            }
+        }
+    }
+
+    @Override
+    public void lookup(LookupRequest request, Consumer<LookupResult> done) {
+        attemptLookup(new Lookup(request, clock.nanoTime() + request.waitMs() * 1_000_000, MAX_RETRIES, done));
+    }
+
+    private void attemptLookup(Lookup lookup) {
+        LookupRequest request = lookup.request;
+        Znode node = coordination.tree().find(path(request.cache(), request.key()));
+        CacheEntry entry = node == null ? CacheEntry.EMPTY : CacheEntry.decode(node.data());
+        boolean isValid = entry.expiresAtMs() > clock.wallMs();
+        if (isValid && entry.kind() == Kind.TEXT) {
+            lookup.done.accept(new LookupResult.Hit(entry.value()));
+        } else if (isValid && entry.kind() == Kind.TASK) {
+            if (lookup.deadlineNanos - clock.nanoTime() > 0) {
+                waiting.add(lookup);
+            } else {
+                lookup.done.accept(new LookupResult.Busy());
+            }
+        } else if (coordination.tree().dataBytes() > MAX_TREE_BYTES) {
+            lookup.done.accept(new LookupResult.Unavailable("the caches take all the memory that they may"));
+        } else {
+            claimLoad(lookup, node);
+        }
+    }
+
+    private void claimLoad(Lookup lookup, @Nullable Znode node) {
+        LookupRequest request = lookup.request;
+        CacheEntry loading = new CacheEntry(Kind.TASK, clock.wallMs() + request.loadMs(), null);
+        write(
+                changes(
+                        request.cache(),
+                        request.key(),
+                        node,
+                        loading,
+                        Math.max(request.ttlMs(), request.loadMs())),
+                result -> {
+                    switch (result) {
+                        case ZnodeChangeResult.Created(String _, Znode znode) ->
+                                lookup.done.accept(new LookupResult.Miss(znode.mzxid()));
+                        case ZnodeChangeResult.Changed(Znode znode) ->
+                                lookup.done.accept(new LookupResult.Miss(znode.mzxid()));
+                        case ZnodeChangeResult.Failed(CoordinationError error) -> onClaimFailed(lookup, error);
+                        case ZnodeChangeResult.Deleted _, ZnodeChangeResult.Checked _ ->
+                                throw new IllegalStateException("another change was answered");
+                    }
+                });
+    }
+
+    private void onClaimFailed(Lookup lookup, CoordinationError error) {
+        if (lookup.retriesLeft == 0 || !isRetriable(error)) {
+            lookup.done.accept(new LookupResult.Unavailable("the cache cannot be changed now: " + error));
+        } else if (error == CoordinationError.NO_NODE) {
+            createParents(lookup.request.cache(), () -> attemptLookup(lookup.retry()));
+        } else {
+            coordination.sync(
+                    () -> attemptLookup(lookup.retry()), reason -> lookup.done.accept(new LookupResult.Unavailable(reason)));
+        }
+    }
+
+    /// Whether somebody else was quicker, or a folder is missing.
+    private static boolean isRetriable(CoordinationError error) {
+        return error == CoordinationError.NO_NODE
+                || error == CoordinationError.NODE_EXISTS
+                || error == CoordinationError.BAD_VERSION;
+    }
+
+    private static List<ZnodeChange> changes(
+            String cache, String key, @Nullable Znode node, CacheEntry entry, long lifetimeMs) {
+        String path = path(cache, key);
+        byte[] data = entry.encode();
+        if (node != null && node.ttlMs() >= lifetimeMs) {
+            return List.of(new ZnodeChange.SetData(path, data, node.version()));
+        }
+        ZnodeChange create = new ZnodeChange.Create(path, data, DENY_ALL, CreateMode.TTL, lifetimeMs + TTL_MARGIN_MS);
+        // A time to live is for life.
+        return node == null
+                ? List.of(create)
+                : List.of(new ZnodeChange.Delete(path, node.version()), create);
+    }
+
+    private void write(List<ZnodeChange> changes, Consumer<ZnodeChangeResult> done) {
+        coordination.write(0, 0, OPERATOR, changes, outcome -> done.accept(result(outcome)));
+    }
+
+    /// Of the last change, or why none of them happened.
+    private static ZnodeChangeResult result(WriteOutcome outcome) {
+        ZnodeChangeResult result = outcome.results().getLast();
+        for (ZnodeChangeResult one : outcome.results()) {
+            if (one instanceof ZnodeChangeResult.Failed(CoordinationError error) && isRetriable(error)) {
+                result = one;
+            }
+        }
+        return result;
+    }
+
+    /// What is there already is no fault. The folder of a cache goes with its last key.
+    private void createParents(String cache, Runnable then) {
+        List<ZnodeChange> parents = new ArrayList<>();
+        parents.add(new ZnodeChange.Create(ROOT_PARENT, null, DENY_ALL, CreateMode.PERSISTENT, 0));
+        parents.add(new ZnodeChange.Create(ROOT, null, DENY_ALL, CreateMode.PERSISTENT, 0));
+        parents.add(
+                new ZnodeChange.Create(ROOT + "/" + encodeSegment(cache), null, DENY_ALL, CreateMode.CONTAINER, 0));
+        createEach(parents, 0, then);
+    }
+
+    private void createEach(List<ZnodeChange> parents, int next, Runnable then) {
+        if (next == parents.size()) {
+            then.run();
+        } else {
+            write(List.of(parents.get(next)), _ -> createEach(parents, next + 1, then));
+        }
+    }
+
+    @Override
+    public LookupResult.@Nullable Hit peek(String cache, String key) {
+        Znode node = coordination.tree().find(path(cache, key));
+        CacheEntry entry = node == null ? CacheEntry.EMPTY : CacheEntry.decode(node.data());
+        return entry.kind() == Kind.TEXT && entry.expiresAtMs() > clock.wallMs()
+                ? new LookupResult.Hit(entry.value())
+                : null;
+    }
+
+    @Override
+    public void put(
+            String cache,
+            String key,
+            long token,
+            @Nullable String value,
+            long ttlMs,
+            Consumer<Boolean> done) {
+        long lifetimeMs = ttlMs - (long) (ttlMs / 10 * random.nextDouble());
+        replace(
+                cache,
+                key,
+                token,
+                new CacheEntry(Kind.TEXT, clock.wallMs() + lifetimeMs, value),
+                ttlMs,
+                MAX_RETRIES,
+                done);
+    }
+
+    @Override
+    public void release(String cache, String key, long token, Consumer<Boolean> done) {
+        replace(cache, key, token, CacheEntry.EMPTY, 0, MAX_RETRIES, done);
+    }
+
+    @Override
+    public void remove(String cache, String key, Consumer<Boolean> done) {
+        // Its znode stays: who has a task for it finds another version.
+        replace(cache, key, 0, CacheEntry.EMPTY, 0, MAX_RETRIES, done);
+    }
+
+    /// @param token 0: whatever is there
+    private void replace(
+            String cache,
+            String key,
+            long token,
+            CacheEntry entry,
+            long lifetimeMs,
+            int retriesLeft,
+            Consumer<Boolean> done) {
+        coordination.sync(
+                () -> {
+                    Znode node = coordination.tree().find(path(cache, key));
+                    if (token != 0 && (node == null || node.mzxid() != token)) {
+                        done.accept(false);
+                    } else if (node == null && entry.kind() == Kind.NONE) {
+                        done.accept(true);
+                    } else {
+                        write(
+                                changes(cache, key, node, entry, lifetimeMs),
+                                result ->
+                                        onReplaceResult(
+                                                result,
+                                                cache,
+                                                retriesLeft,
+                                                done,
+                                                () ->
+                                                        replace(
+                                                                cache, key, token, entry, lifetimeMs,
+                                                                retriesLeft - 1, done)));
+                    }
+                },
+                _ -> done.accept(false));
+    }
+
+    private void onReplaceResult(
+            ZnodeChangeResult result, String cache, int retriesLeft, Consumer<Boolean> done, Runnable retry) {
+        if (!(result instanceof ZnodeChangeResult.Failed(CoordinationError error))) {
+            done.accept(true);
+        } else if (retriesLeft == 0 || !isRetriable(error)) {
+            done.accept(false);
+        } else if (error == CoordinationError.NO_NODE) {
+            createParents(cache, retry);
+        } else {
+            retry.run();
+        }
+    }
+
+    @Override
+    public Map<String, Integer> sizes() {
+        Map<String, Integer> sizes = new TreeMap<>();
+        ZnodeTree tree = coordination.tree();
+        Znode root = tree.find(ROOT);
+        if (root != null) {
+            root.children()
+                    .forEach(
+                            cache ->
+                                    sizes.put(
+                                            URLDecoder.decode(cache.name(), StandardCharsets.UTF_8),
+                                            cache.children().size()));
+        }
+        return sizes;
+    }
+}

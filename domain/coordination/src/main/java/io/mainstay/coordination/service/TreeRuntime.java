@@ -1,0 +1,44 @@
+package io.mainstay.coordination.service;
+
+import io.mainstay.coordination.api.CoordinationLimits;
+import io.mainstay.coordination.state.CoordinationMachine;
+import io.mainstay.coordination.watch.WatchManager;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.platform.Platform;
+
+import org.jspecify.annotations.Nullable;
+
+/// One tree of this node: what its raft group applies, and what heads call once groups run.
+final class TreeRuntime {
+
+    final int number;
+    final WatchManager watches = new WatchManager();
+    final CoordinationMachine machine = new CoordinationMachine(watches);
+
+    /// `null` before [#start].
+    volatile @Nullable CoordinationService service;
+
+    /// @param number as of [io.mainstay.coordination.api.Trees]
+    TreeRuntime(int number) {
+        this.number = number;
+    }
+
+    void start(
+            Platform platform,
+            RaftGroup group,
+            PeerRpc rpc,
+            CoordinationLimits limits,
+            TreeMemoryLimit memory) {
+        service =
+                new CoordinationService(
+                        platform, machine, watches, group, rpc, number, limits, memory);
+    }
+
+    void tick() {
+        CoordinationService running = service;
+        if (running != null) {
+            running.tick();
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.mainstay.head.zookeeper;
+
+import io.mainstay.coordination.tree.ZnodeAcl;
+import io.mainstay.coordination.tree.Acl;
+import io.mainstay.coordination.tree.AclIdentity;
+import io.mainstay.coordination.tree.Znode;
+import io.mainstay.coordination.tree.ZnodeTree;
+import io.mainstay.coordination.watch.ZnodeWatcher;
+import io.mainstay.coordination.watch.WatchManager;
+import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
+import io.mainstay.head.zookeeper.wire.JuteReader;
+import io.mainstay.head.zookeeper.wire.JuteWriter;
+import io.mainstay.head.zookeeper.wire.MalformedRecordException;
+import io.mainstay.head.zookeeper.wire.OpCode;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// Requests that only look. Each is decoded at once and answered when its turn comes, from one tree.
+final class ZnodeReadHandler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ZnodeReadHandler.class);
+
+    /// Above the largest znode. A small request can name one znode thousands of times.
+    private static final int MAX_MULTI_READ_BYTES = 40 << 20;
+
+    private final WatchManager watches;
+    private final ZnodeWatcher watcher;
+    private final ZooKeeperReplyEncoder replies;
+    private final Supplier<List<AclIdentity>> identities;
+
+    /// @param watcher whose watches are set
+    /// @param who the client proved to be
+    ZnodeReadHandler(WatchManager watches, ZnodeWatcher watcher, ZooKeeperReplyEncoder replies, Supplier<List<AclIdentity>> identities) {
+        this.watches = watches;
+        this.watcher = watcher;
+        this.replies = replies;
+        this.identities = identities;
+    }
+
+    /// One look at a znode: what it needs and what it writes.
+    private record ReadOperation(int permissions, Consumer<JuteWriter> encoder) {}
+
+    /// The answer to a request, made when it is called; `null` if this is none that only looks.
+    @Nullable Supplier<ByteBuf> decode(int xid, int type, JuteReader in)
+            throws MalformedRecordException {
+        return switch (type) {
+            case OpCode.EXISTS, OpCode.GET_DATA, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN_2 -> {
+                String path = in.readString();
+                boolean watch = in.readBool();
+                yield () -> respond(xid, type, path, read(type, path, watch));
+            }
+            case OpCode.GET_ACL, OpCode.GET_ALL_CHILDREN_NUMBER -> {
+                String path = in.readString();
+                yield () -> respond(xid, type, path, watches.tree());
+            }
+            case OpCode.MULTI_READ -> {
+                List<MultiReadOp> ops = decodeMultiRead(in);
+                yield () -> respond(xid, ops);
+            }
+            default -> null;
+        };
+    }
+
+    private ZnodeTree read(int type, String path, boolean watch) {
+        if (!watch) {
+            return watches.tree();
+        }
+        Predicate<Znode> canRead = node -> allows(node, Acl.READ);
+        return switch (type) {
+            case OpCode.EXISTS -> watches.exists(path, watcher, canRead);
+            case OpCode.GET_DATA -> watches.readData(path, watcher, canRead);
+            default -> watches.readChildren(path, watcher, canRead);
+        };
+    }
+
+    private ByteBuf respond(int xid, int type, String path, ZnodeTree tree) {
+        Znode node = tree.find(path);
+        if (node == null) {
+            return replies.headerOnly(xid, tree.zxid(), ZooKeeperErrorCode.NO_NODE);
+        }
+        ReadOperation operation = operation(type, path, node, tree);
+        return allows(node, operation.permissions)
+                ? replies.success(xid, tree.zxid(), operation.encoder)
+                : replies.headerOnly(xid, tree.zxid(), ZooKeeperErrorCode.NO_AUTH);
+    }
+
+    private boolean allows(Znode node, int permissions) {
+        return node.acl().allows(permissions, identities.get());
+    }
+
+    private ReadOperation operation(int type, String path, Znode node, ZnodeTree tree) {
+        return switch (type) {
+            case OpCode.EXISTS -> new ReadOperation(Acl.READ, out -> out.writeStat(node));
+            case OpCode.GET_DATA -> new ReadOperation(Acl.READ, out -> out.writeData(node).writeStat(node));
+            case OpCode.GET_CHILDREN -> new ReadOperation(Acl.READ, out -> out.writeChildNames(node.children()));
+            case OpCode.GET_CHILDREN_2 ->
+                    new ReadOperation(Acl.READ, out -> out.writeChildNames(node.children()).writeStat(node));
+            case OpCode.GET_ACL ->
+                    new ReadOperation(
+                            Acl.READ | Acl.ADMIN,
+                            out -> out.writeAcl(redactAcl(node.acl())).writeStat(node));
+            default -> {
+                int[] count = {-1};
+                tree.walk(path, (at, below) -> count[0]++);
+                yield new ReadOperation(Acl.READ, out -> out.writeInt(count[0]));
+            }
+        };
+    }
+
+    /// Only who may change an access list sees the hashes in it.
+    private List<Acl> redactAcl(ZnodeAcl access) {
+        if (access.allows(Acl.ADMIN, identities.get())) {
+            return access.entries();
+        }
+        List<Acl> redacted = new ArrayList<>();
+        for (Acl entry : access.entries()) {
+            AclIdentity id = entry.identity();
+            int colon = id.id().lastIndexOf(':');
+            redacted.add(
+                    id.scheme().equals("digest") && colon >= 0
+                            ? new Acl(
+                                    entry.permissions(),
+                                    new AclIdentity("digest", id.id().substring(0, colon) + ":x"))
+                            : entry);
+        }
+        return redacted;
+    }
+
+    /// One part of a request that reads several znodes at one moment.
+    private record MultiReadOp(int type, String path) {}
+
+    private static List<MultiReadOp> decodeMultiRead(JuteReader in) throws MalformedRecordException {
+        List<MultiReadOp> ops = new ArrayList<>();
+        while (true) {
+            int type = in.readInt();
+            boolean done = in.readBool();
+            in.readInt();
+            if (done) {
+                return ops;
+            }
+            if (type != OpCode.GET_DATA && type != OpCode.GET_CHILDREN) {
+                throw new MalformedRecordException("type " + type + " among reads");
+            }
+            ops.add(new MultiReadOp(type, in.readString()));
+            in.readBool();
+        }
+    }
+
+    private ByteBuf respond(int xid, List<MultiReadOp> ops) {
+        ZnodeTree tree = watches.tree();
+        ByteBuf response =
+                replies.success(
+                        xid,
+                        tree.zxid(),
+                        out -> {
+                            for (MultiReadOp op : ops) {
+                                if (out.bytesWritten() <= MAX_MULTI_READ_BYTES) {
+                                    respond(out, op, tree);
+                                }
+                            }
+                            out.writeInt(-1).writeBool(true).writeInt(-1);
+                        });
+        if (response.readableBytes() <= MAX_MULTI_READ_BYTES) {
+            return response;
+        }
+        response.release();
+        LOG.warn(
+                "{}: multiRead of {} znodes rejected: the response is above {} bytes",
+                watcher,
+                ops.size(),
+                MAX_MULTI_READ_BYTES);
+        return replies.headerOnly(xid, tree.zxid(), ZooKeeperErrorCode.BAD_ARGUMENTS);
+    }
+
+    private void respond(JuteWriter out, MultiReadOp op, ZnodeTree tree) {
+        Znode node = tree.find(op.path);
+        if (node == null || !allows(node, Acl.READ)) {
+            int error = node == null ? ZooKeeperErrorCode.NO_NODE : ZooKeeperErrorCode.NO_AUTH;
+            out.writeInt(OpCode.ERROR).writeBool(false).writeInt(error).writeInt(error);
+        } else {
+            out.writeInt(op.type).writeBool(false).writeInt(0);
+            operation(op.type, op.path, node, tree).encoder.accept(out);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.mainstay.head.zookeeper;
+
+import io.mainstay.coordination.tree.AclIdentity;
+import io.mainstay.head.base.Credentials;
+import io.mainstay.head.base.Verdict;
+import io.mainstay.head.zookeeper.ReplyOrder.PendingRequest;
+import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
+import io.mainstay.head.zookeeper.wire.JuteReader;
+import io.mainstay.head.zookeeper.wire.MalformedRecordException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
+
+/// How a client proves who it is: by name and password, by SASL, by its certificate. On its event loop.
+final class ZooKeeperAuthentication {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperAuthentication.class);
+
+    private final ZooKeeperConnection connection;
+    private final ZooKeeperHead head;
+    private final ClientIdentities identities;
+    private final ZooKeeperAuthorizer authorizer;
+    private @Nullable SaslServer sasl;
+
+    ZooKeeperAuthentication(ZooKeeperConnection connection, ZooKeeperHead head, String address) {
+        this.connection = connection;
+        this.head = head;
+        this.identities = new ClientIdentities(address, head.superUsers());
+        this.authorizer = new ZooKeeperAuthorizer(head.authenticator());
+    }
+
+    List<AclIdentity> identities() {
+        return identities.all();
+    }
+
+    /// The identities that the client has authenticated as, without the effect of `skipACL`.
+    List<AclIdentity> authenticated() {
+        return identities.authenticated();
+    }
+
+    ZooKeeperAuthorizer authorizer() {
+        return authorizer;
+    }
+
+    /// The client came over TLS, perhaps with a certificate.
+    void onTlsHandshake(SSLSession tls) {
+        try {
+            if (tls.getPeerCertificates()[0] instanceof X509Certificate certificate) {
+                identities.add(new AclIdentity("x509", certificate.getSubjectX500Principal().getName()));
+            }
+        } catch (SSLPeerUnverifiedException none) {
+            LOG.debug("{} has no certificate", connection);
+        }
+    }
+
+    /// A scheme and what proves it.
+    void handleAuth(int xid, JuteReader in) throws MalformedRecordException {
+        in.readInt();
+        String scheme = in.readString();
+        byte[] sent = in.readBuffer();
+        byte[] authData = sent == null ? new byte[0] : sent;
+        connection.order().submitExclusive(request -> authenticate(xid, scheme, authData, request));
+    }
+
+    private void authenticate(int xid, String scheme, byte[] authData, PendingRequest request) {
+        String pair = new String(authData, StandardCharsets.UTF_8);
+        int colon = pair.indexOf(':');
+        if (!scheme.equals("digest") || colon < 0 || !head.authenticator().required()) {
+            respond(xid, scheme, identities.authenticate(scheme, authData), request);
+            return;
+        }
+        var credentials = new Credentials.Basic(pair.substring(0, colon), pair.substring(colon + 1));
+        Verdict fastResult = head.authenticator().known(credentials);
+        if (fastResult instanceof Verdict.Unsure) {
+            head.authenticator()
+                    .check(
+                            credentials,
+                            result ->
+                                    connection.execute(
+                                            () ->
+                                                    respond(
+                                                            xid,
+                                                            scheme,
+                                                            onAuthResult(result, authData),
+                                                            request)));
+        } else {
+            respond(xid, scheme, onAuthResult(fastResult, authData), request);
+        }
+    }
+
+    /// A pair that is no user's may still be one that access lists name, and clients show all they have in any order: so it is taken and opens nothing.
+    private boolean onAuthResult(Verdict result, byte[] authData) {
+        switch (result) {
+            case Verdict.Granted(var principal) -> authorizer.logIn(principal);
+            case Verdict.Denied _ ->
+                    LOG.info("{} showed a name and password of no user", connection);
+            case Verdict.Unsure _, Verdict.Unavailable _ -> {
+                // It asks again with its next connection.
+                connection.close();
+            }
+        }
+        return identities.authenticate("digest", authData);
+    }
+
+    private void respond(int xid, String scheme, boolean success, PendingRequest request) {
+        long zxid = head.coordination().tree().zxid();
+        if (success) {
+            request.complete(connection.replies().headerOnly(xid, zxid, ZooKeeperErrorCode.OK));
+        } else {
+            LOG.info("{}: no proof of scheme {}", connection, scheme);
+            connection.sendAndClose(connection.replies().headerOnly(xid, zxid, ZooKeeperErrorCode.AUTH_FAILED));
+        }
+    }
+
+    /// One step of SASL.
+    void handleSasl(int xid, JuteReader in) throws MalformedRecordException {
+        byte[] sent = in.readBuffer();
+        byte[] token = sent == null ? new byte[0] : sent;
+        connection.order().submitExclusive(request -> evaluateSasl(xid, token, request));
+    }
+
+    private void evaluateSasl(int xid, byte[] token, PendingRequest request) {
+        long zxid = head.coordination().tree().zxid();
+        try {
+            SaslServer server = sasl == null ? head.saslUsers().newServer() : sasl;
+            if (server == null) {
+                throw new SaslException("zookeeper.sasl-users is not set");
+            }
+            sasl = server;
+            byte[] challenge = server.evaluateResponse(token);
+            if (server.isComplete()) {
+                identities.addSasl(server.getAuthorizationID());
+                sasl = null;
+            }
+            request.complete(connection.replies().success(xid, zxid, out -> out.writeBuffer(challenge)));
+        } catch (SaslException error) {
+            LOG.info("{}: no proof by SASL: {}", connection, error.getMessage());
+            // The Java client ignores the error code. It reports AuthFailed for a null token, and
+            // takes a response without a token for a broken connection.
+            connection.sendAndClose(
+                    connection
+                            .replies()
+                            .encode(xid, zxid, ZooKeeperErrorCode.AUTH_FAILED, out -> out.writeBuffer(null)));
+        }
+    }
+}

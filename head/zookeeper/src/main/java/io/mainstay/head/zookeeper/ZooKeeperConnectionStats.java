@@ -1,0 +1,130 @@
+package io.mainstay.head.zookeeper;
+
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/// What one connection counts, or all of them together. Written by one thread, the connection's event loop; read by anybody, perhaps a moment late.
+final class ZooKeeperConnectionStats {
+
+    private static final int RECEIVED = 0;
+    private static final int SENT = 1;
+    private static final int OUTSTANDING = 2;
+    private static final int RESPONSES = 3;
+    private static final int LATENCY_SUM = 4;
+    private static final int LATENCY_MIN = 5;
+    private static final int LATENCY_MAX = 6;
+    private static final int LATENCY_LAST = 7;
+    private static final int LAST_TYPE = 8;
+    private static final int LAST_XID = 9;
+    private static final int LAST_ZXID = 10;
+    private static final int LAST_AT = 11;
+
+    private final AtomicLongArray values = new AtomicLongArray(12);
+
+    private long get(int index) {
+        return values.getOpaque(index);
+    }
+
+    private void add(int index, long delta) {
+        values.setOpaque(index, values.getPlain(index) + delta);
+    }
+
+    /// A request came; `xid` is below 0 for those that clients make by themselves.
+    void received(int type, int xid) {
+        add(RECEIVED, 1);
+        values.setOpaque(LAST_TYPE, type);
+        if (xid >= 0) {
+            values.setOpaque(LAST_XID, xid);
+        }
+    }
+
+    void recordSent() {
+        add(SENT, 1);
+    }
+
+    /// @param latencyMs since the request came
+    void recordResponse(long zxid, long latencyMs, long atMs) {
+        if (get(RESPONSES) == 0 || latencyMs < get(LATENCY_MIN)) {
+            values.setOpaque(LATENCY_MIN, latencyMs);
+        }
+        add(RESPONSES, 1);
+        add(LATENCY_SUM, latencyMs);
+        values.setOpaque(LATENCY_MAX, Math.max(latencyMs, get(LATENCY_MAX)));
+        values.setOpaque(LATENCY_LAST, latencyMs);
+        values.setOpaque(LAST_ZXID, zxid);
+        values.setOpaque(LAST_AT, atMs);
+    }
+
+    void outstanding(int requests) {
+        values.setOpaque(OUTSTANDING, requests);
+    }
+
+    /// Adds what another connection counted, its last request apart.
+    void add(ZooKeeperConnectionStats other) {
+        if (other.get(RESPONSES) > 0) {
+            long min = other.get(LATENCY_MIN);
+            values.setOpaque(
+                    LATENCY_MIN,
+                    get(RESPONSES) == 0 ? min : Math.min(min, get(LATENCY_MIN)));
+        }
+        for (int index : new int[] {RECEIVED, SENT, OUTSTANDING, RESPONSES, LATENCY_SUM}) {
+            add(index, other.get(index));
+        }
+        values.setOpaque(LATENCY_MAX, Math.max(other.get(LATENCY_MAX), get(LATENCY_MAX)));
+    }
+
+    /// Begins anew; what is counted at the same moment may stay.
+    void reset() {
+        for (int index = 0; index < values.length(); index++) {
+            if (index != OUTSTANDING) {
+                values.setOpaque(index, 0);
+            }
+        }
+    }
+
+    long received() {
+        return get(RECEIVED);
+    }
+
+    /// Answers and events.
+    long sentFrames() {
+        return get(SENT);
+    }
+
+    /// Requests without an answer.
+    long outstanding() {
+        return get(OUTSTANDING);
+    }
+
+    long minLatencyMs() {
+        return get(LATENCY_MIN);
+    }
+
+    double avgLatencyMs() {
+        return get(RESPONSES) == 0 ? 0 : (double) get(LATENCY_SUM) / get(RESPONSES);
+    }
+
+    long maxLatencyMs() {
+        return get(LATENCY_MAX);
+    }
+
+    long lastLatencyMs() {
+        return get(LATENCY_LAST);
+    }
+
+    int lastType() {
+        return (int) get(LAST_TYPE);
+    }
+
+    long lastXid() {
+        return get(LAST_XID);
+    }
+
+    long lastZxid() {
+        return get(LAST_ZXID);
+    }
+
+    /// Unix time of the last answer.
+    long lastResponseTimeMs() {
+        return get(LAST_AT);
+    }
+}

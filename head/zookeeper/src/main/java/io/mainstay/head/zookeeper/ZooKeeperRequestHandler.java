@@ -1,0 +1,349 @@
+package io.mainstay.head.zookeeper;
+
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.SessionOutcome;
+import io.mainstay.coordination.api.SessionWriter;
+import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.tree.AclIdentity;
+import io.mainstay.coordination.watch.WatchKind;
+import io.mainstay.coordination.watch.WatchManager.ResumedWatches;
+import io.mainstay.head.zookeeper.ReplyOrder.PendingRequest;
+import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
+import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder.OversizedRequest;
+import io.mainstay.head.zookeeper.wire.JuteReader;
+import io.mainstay.head.zookeeper.wire.MalformedRecordException;
+import io.mainstay.head.zookeeper.wire.OpCode;
+import io.netty.buffer.ByteBuf;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// What a client with a session asks for. On its event loop.
+final class ZooKeeperRequestHandler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperRequestHandler.class);
+
+    private final ZooKeeperConnection connection;
+    private final Coordination coordination;
+    private final ZooKeeperReplyEncoder replies;
+    private final ZnodeReadHandler reads;
+    private final SessionWriter writer;
+
+    /// Has the connection look again at what waits.
+    private final Runnable onCapacity;
+
+    ZooKeeperRequestHandler(ZooKeeperConnection connection, Coordination coordination) {
+        this.connection = connection;
+        this.coordination = coordination;
+        this.replies = connection.replies();
+        SessionOutcome.Open session = connection.session();
+        this.writer = coordination.writer(session.session(), session.generation());
+        this.onCapacity = () -> connection.execute(() -> {});
+        this.reads =
+                new ZnodeReadHandler(
+                        coordination.watches(),
+                        connection,
+                        replies,
+                        () -> connection.authentication().identities());
+    }
+
+    /// Whether the tree takes a write now; if not, the connection is woken when it does.
+    boolean mayWrite(int bytes) {
+        return writer.hasCapacity(bytes, onCapacity);
+    }
+
+    private long zxid() {
+        return coordination.tree().zxid();
+    }
+
+    /// Takes one request; the frame stays the caller's.
+    ///
+    /// @throws MalformedRecordException if not even its header can be read
+    void handle(ByteBuf frame) throws MalformedRecordException {
+        coordination.touchSession(connection.session().session());
+        int bytes = frame.readableBytes();
+        JuteReader in = new JuteReader(frame);
+        int xid = in.readInt();
+        int type = in.readInt();
+        connection.stats().received(type, xid);
+        try {
+            handle(xid, type, bytes, in);
+        } catch (MalformedRecordException malformed) {
+            LOG.info("{}: a request of type {}: {}", connection, type, malformed.getMessage());
+            reject(xid, type, ZooKeeperErrorCode.MARSHALLING);
+        }
+    }
+
+    private void respond(Supplier<ByteBuf> response) {
+        connection.order().submitRead(response);
+    }
+
+    /// An answer that shows something of the tree.
+    private void respondIfAuthorized(int xid, Supplier<ByteBuf> response) {
+        respond(
+                () ->
+                        connection.authentication().authorizer().canRead()
+                                ? response.get()
+                                : replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.NO_AUTH));
+    }
+
+    private void handle(int xid, int type, int bytes, JuteReader in) throws MalformedRecordException {
+        if (connection.isReadOnly() && handleInReadOnlyMode(xid, type)) {
+            return;
+        }
+        if (ZnodeWriteRequest.isSingleWrite(type) || type == OpCode.MULTI) {
+            write(xid, bytes, ZnodeWriteRequest.decode(type, in));
+            return;
+        }
+        Supplier<ByteBuf> read = reads.decode(xid, type, in);
+        if (read != null) {
+            respondIfAuthorized(xid, read);
+            return;
+        }
+        switch (type) {
+            case OpCode.PING -> ping(xid);
+            case OpCode.CLOSE_SESSION -> closeSession(xid);
+            case OpCode.SYNC -> sync(xid, in.readString());
+            case OpCode.AUTH -> connection.authentication().handleAuth(xid, in);
+            case OpCode.SASL -> connection.authentication().handleSasl(xid, in);
+            case OpCode.SET_WATCHES, OpCode.SET_WATCHES_2 ->
+                    setWatches(xid, type == OpCode.SET_WATCHES_2, in);
+            case OpCode.ADD_WATCH -> addWatch(xid, in.readString(), in.readInt());
+            case OpCode.CHECK_WATCHES, OpCode.REMOVE_WATCHES ->
+                    removeWatch(xid, type == OpCode.REMOVE_WATCHES, in.readString(), in.readInt());
+            case OpCode.GET_EPHEMERALS -> ephemerals(xid, in.readString());
+            case OpCode.WHO_AM_I -> respond(() -> whoAmI(xid));
+            case OpCode.RECONFIG -> {
+                LOG.warn(
+                        "{} wants to change who the servers are: that is done by 'mainstay cluster invite' and 'mainstay cluster remove'",
+                        connection);
+                respond(() -> replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.RECONFIG_DISABLED));
+            }
+            default -> {
+                LOG.info("{}: requests of type {} are unknown", connection, type);
+                connection.sendAndClose(replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.UNIMPLEMENTED));
+            }
+        }
+    }
+
+    /// What a node cannot do while it has lost the others; false if it can.
+    private boolean handleInReadOnlyMode(int xid, int type) {
+        if (type == OpCode.PING) {
+            connection.send(replies.headerOnly(xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, ZooKeeperErrorCode.OK), 0);
+        } else if (type == OpCode.CLOSE_SESSION) {
+            connection.sendAndClose(replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.OK));
+        } else if (ZnodeWriteRequest.isSingleWrite(type) || type == OpCode.MULTI || type == OpCode.SYNC) {
+            respond(() -> replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.NOT_READ_ONLY));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    void rejectTooLarge(OversizedRequest oversized) {
+        LOG.warn(
+                "{}: request of type {} rejected: {} bytes, above coordination.max-request-bytes ({})",
+                connection,
+                oversized.type(),
+                oversized.bytes(),
+                coordination.limits().requestBytes());
+        reject(oversized.xid(), oversized.type(), ZooKeeperErrorCode.BAD_ARGUMENTS);
+    }
+
+    /// Responds with an error, or closes the connection if the client would not notice one: clients
+    /// ignore the response to `SetWatches` and `auth`, and would carry on without their watches or
+    /// their identity.
+    private void reject(int xid, int type, int error) {
+        if (type == OpCode.SET_WATCHES || type == OpCode.SET_WATCHES_2 || type == OpCode.AUTH) {
+            connection.close();
+        } else {
+            respond(() -> replies.headerOnly(xid, zxid(), error));
+        }
+    }
+
+    private void write(int xid, int bytes, ZnodeWriteRequest writeRequest) {
+        if (writeRequest.changes().isEmpty()) {
+            respond(() -> replies.success(xid, zxid(), out -> out.writeInt(-1).writeBool(true).writeInt(-1)));
+            return;
+        }
+        connection.order().submitWrite(bytes, request -> write(xid, writeRequest, request));
+    }
+
+    private void write(int xid, ZnodeWriteRequest writeRequest, PendingRequest request) {
+        if (!connection.authentication().authorizer().canWrite()) {
+            request.complete(replies.headerOnly(xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, ZooKeeperErrorCode.NO_AUTH));
+            return;
+        }
+        writer.write(
+                connection.authentication().identities(),
+                writeRequest.changes(),
+                outcome -> connection.execute(() -> onWriteOutcome(xid, writeRequest, outcome, request)));
+    }
+
+    private void onWriteOutcome(int xid, ZnodeWriteRequest writeRequest, WriteOutcome outcome, PendingRequest request) {
+        if (ZnodeWriteRequest.closesConnection(outcome)) {
+            connection.close();
+        } else {
+            request.complete(writeRequest.encodeResponse(xid, outcome, replies));
+        }
+    }
+
+    /// Clients match this answer by its xid alone, so it overtakes others: a change that waits for a new leader costs nobody the connection. A node that cannot promise
+    /// the client its session sends it away.
+    private void ping(int xid) {
+        coordination.heartbeat(
+                connection.session().session(),
+                isAlive -> {
+                    if (isAlive) {
+                        connection.execute(
+                                () ->
+                                        connection.send(
+                                                replies.headerOnly(xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, ZooKeeperErrorCode.OK),
+                                                0));
+                    } else {
+                        connection.onSessionLost();
+                    }
+                });
+    }
+
+    private void closeSession(int xid) {
+        SessionOutcome.Open session = connection.session();
+        connection
+                .order()
+                .submitExclusive(
+                        request -> {
+                            connection.markClosing();
+                            coordination.closeSession(
+                                    session.session(),
+                                    session.generation(),
+                                    outcome -> connection.execute(() -> onSessionClosed(xid, outcome)));
+                        });
+    }
+
+    private void onSessionClosed(int xid, WriteOutcome outcome) {
+        if (ZnodeWriteRequest.closesConnection(outcome)) {
+            connection.close();
+        } else {
+            connection.sendAndClose(replies.headerOnly(xid, outcome.zxid(), ZooKeeperErrorCode.OK));
+        }
+    }
+
+    private void sync(int xid, String path) {
+        connection
+                .order()
+                .submitAsync(
+                        request ->
+                                coordination.sync(
+                                        () -> connection.execute(() -> onSynced(xid, path, request)),
+                                        reason -> connection.onSessionLost()));
+    }
+
+    private void onSynced(int xid, String path, PendingRequest request) {
+        request.complete(replies.success(xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, out -> out.writeString(path)));
+    }
+
+    private void setWatches(int xid, boolean includesPersistent, JuteReader in)
+            throws MalformedRecordException {
+        long lastSeenZxid = in.readLong();
+        List<String> data = in.readStrings();
+        List<String> exists = in.readStrings();
+        List<String> children = in.readStrings();
+        ResumedWatches resumed =
+                new ResumedWatches(
+                        lastSeenZxid,
+                        data,
+                        exists,
+                        children,
+                        includesPersistent ? in.readStrings() : List.of(),
+                        includesPersistent ? in.readStrings() : List.of());
+        respond(() -> setWatches(xid, resumed));
+    }
+
+    private ByteBuf setWatches(int xid, ResumedWatches resumed) {
+        if (connection.authentication().authorizer().canRead()) {
+            long zxid = coordination.watches().restoreWatches(resumed, connection).zxid();
+            return replies.headerOnly(xid, zxid, ZooKeeperErrorCode.OK);
+        }
+        // Clients ignore this error, see reject.
+        LOG.info("{} is disconnected: it may not read, so its watches cannot be set", connection);
+        connection.onSessionLost();
+        return replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.NO_AUTH);
+    }
+
+    private void addWatch(int xid, String path, int mode) {
+        if (mode < 0 || mode > 1) {
+            respond(() -> replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.BAD_ARGUMENTS));
+            return;
+        }
+        WatchKind kind = mode == 0 ? WatchKind.PERSISTENT : WatchKind.RECURSIVE;
+        respondIfAuthorized(
+                xid,
+                () ->
+                        replies.success(
+                                xid,
+                                coordination.watches().add(path, kind, connection).zxid(),
+                                // Clients want a record here, of an error that is none.
+                                out -> out.writeInt(ZooKeeperErrorCode.OK)));
+    }
+
+    private void removeWatch(int xid, boolean remove, String path, int type) {
+        Set<WatchKind> kinds =
+                switch (type) {
+                    case 1 -> EnumSet.of(WatchKind.CHILDREN);
+                    case 2 -> EnumSet.of(WatchKind.DATA);
+                    case 3 -> EnumSet.allOf(WatchKind.class);
+                    case 4 -> EnumSet.of(WatchKind.PERSISTENT);
+                    case 5 -> EnumSet.of(WatchKind.RECURSIVE);
+                    default -> EnumSet.noneOf(WatchKind.class);
+                };
+        respond(
+                () -> {
+                    boolean found =
+                            remove
+                                    ? coordination.watches().remove(path, kinds, connection)
+                                    : coordination.watches().has(path, kinds, connection);
+                    return replies.headerOnly(xid, zxid(), found ? ZooKeeperErrorCode.OK : ZooKeeperErrorCode.NO_WATCHER);
+                });
+    }
+
+    private void ephemerals(int xid, String prefix) {
+        connection
+                .order()
+                .submitAsync(
+                        request ->
+                                coordination.ephemerals(
+                                        connection.session().session(),
+                                        paths ->
+                                                connection.execute(
+                                                        () ->
+                                                                request.complete(
+                                                                        ephemerals(
+                                                                                xid, prefix,
+                                                                                paths)))));
+    }
+
+    private ByteBuf ephemerals(int xid, String prefix, List<String> paths) {
+        List<String> matching = paths.stream().filter(path -> path.startsWith(prefix)).toList();
+        return replies.success(xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, out -> out.writeStrings(matching));
+    }
+
+    private ByteBuf whoAmI(int xid) {
+        List<AclIdentity> identities = connection.authentication().authenticated();
+        return replies.success(
+                xid,
+                zxid(),
+                out -> {
+                    out.writeInt(identities.size());
+                    for (AclIdentity identity : identities) {
+                        int colon = identity.scheme().equals("digest") ? identity.id().indexOf(':') : -1;
+                        out.writeString(identity.scheme())
+                                .writeString(colon < 0 ? identity.id() : identity.id().substring(0, colon));
+                    }
+                });
+    }
+}

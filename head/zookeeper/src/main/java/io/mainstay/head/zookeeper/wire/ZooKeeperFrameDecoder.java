@@ -1,0 +1,77 @@
+package io.mainstay.head.zookeeper.wire;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/// Cuts what a client sends into frames: length (4), record. The first four bytes of a connection may be a word instead, which operators' tools send.
+///
+/// Hands on a [ByteBuf] for each frame, which its receiver releases; a [Word]; or [TooLarge].
+public final class ZooKeeperFrameDecoder extends ByteToMessageDecoder {
+
+    /// A client that announces more is not believed.
+    private static final int MAX_SKIPPED_BYTES = 256 << 20;
+
+    private static final int HEADER_BYTES = 2 * Integer.BYTES;
+
+    private final int maxFrameBytes;
+    private boolean isFirstFrame = true;
+    private long bytesToSkip;
+
+    /// Four letters in place of a first frame.
+    public record FourLetterWord(String word) {}
+
+    /// A request above the limit; its body has been passed over, or will be.
+    public record OversizedRequest(int xid, int type, int bytes) {}
+
+    /// @param mostBytes of a frame
+    public ZooKeeperFrameDecoder(int maxFrameBytes) {
+        this.maxFrameBytes = maxFrameBytes;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+        if (bytesToSkip > 0) {
+            int skipped = (int) Math.min(bytesToSkip, in.readableBytes());
+            in.skipBytes(skipped);
+            bytesToSkip -= skipped;
+            return;
+        }
+        if (in.readableBytes() < Integer.BYTES) {
+            return;
+        }
+        int length = in.getInt(in.readerIndex());
+        if (isFirstFrame && isFourLetterWord(length)) {
+            out.add(new FourLetterWord(in.readCharSequence(4, StandardCharsets.US_ASCII).toString()));
+            in.skipBytes(in.readableBytes());
+            return;
+        }
+        if (length < 0 || length > MAX_SKIPPED_BYTES || isFirstFrame && length > maxFrameBytes) {
+            in.skipBytes(in.readableBytes());
+            context.close();
+        } else if (length > maxFrameBytes) {
+            if (in.readableBytes() >= Integer.BYTES + HEADER_BYTES) {
+                in.skipBytes(Integer.BYTES);
+                out.add(new OversizedRequest(in.readInt(), in.readInt(), length));
+                bytesToSkip = length - HEADER_BYTES;
+            }
+        } else if (in.readableBytes() >= Integer.BYTES + length) {
+            isFirstFrame = false;
+            in.skipBytes(Integer.BYTES);
+            out.add(in.readRetainedSlice(length));
+        }
+    }
+
+    private static boolean isFourLetterWord(int bytes) {
+        for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
+            int letter = bytes >>> shift & 0xff;
+            if (letter < 'a' || letter > 'z') {
+                return false;
+            }
+        }
+        return true;
+    }
+}

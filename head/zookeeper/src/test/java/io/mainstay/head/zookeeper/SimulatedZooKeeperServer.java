@@ -1,0 +1,90 @@
+package io.mainstay.head.zookeeper;
+
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.CoordinationLimits;
+import io.mainstay.coordination.service.CoordinationService;
+import io.mainstay.coordination.service.TreeMemoryLimit;
+import io.mainstay.coordination.state.CoordinationMachine;
+import io.mainstay.coordination.watch.WatchManager;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.kernel.group.SimHost;
+import io.mainstay.kernel.question.RpcTransport;
+import io.mainstay.kernel.question.PeerRpc;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+
+/// One life of a node of a simulation, with a tree and what clients of ZooKeeper connect to.
+final class SimulatedZooKeeperServer {
+
+    static final long MS = 1_000_000;
+    static final int SESSION_MS = 1_000;
+    private static final long TICK = 100 * MS;
+
+    /// A tenth of what it is: so much happens in ten seconds here.
+    private static final long READ_ONLY_CHECK_INTERVAL = 100 * MS;
+
+    final SimHost host;
+    final WatchManager watches = new WatchManager();
+    final CoordinationMachine machine = new CoordinationMachine(watches);
+    private @Nullable ZooKeeperHead head;
+
+    SimulatedZooKeeperServer(SimHost host) {
+        this.host = host;
+    }
+
+    void start(int group, RpcTransport link) {
+        CoordinationService service =
+                new CoordinationService(
+                        host.platform(),
+                        machine,
+                        watches,
+                        host.group(group),
+                        new PeerRpc(link),
+                        1,
+                        new CoordinationLimits(100, SESSION_MS, 1 << 20, 1_000, 60_000),
+                        new TreeMemoryLimit(Long.MAX_VALUE, () -> 0));
+        host.every(TICK, service::tick);
+        Coordination coordination = withoutIterationBatching(service);
+        ZooKeeperConnectionRegistry clients = new ZooKeeperConnectionRegistry(Integer.MAX_VALUE);
+        coordination.onSessionEnd(clients::onSessionEnded);
+        ReadOnlyModeTracker readOnlyMode = new ReadOnlyModeTracker(coordination, clients);
+        host.every(READ_ONLY_CHECK_INTERVAL, readOnlyMode::tick);
+        head =
+                new ZooKeeperHead(
+                        coordination,
+                        clients,
+                        new FourLetterCommands(new ZooKeeperServerStats(coordination, clients, "", Map.of(), Map::of)),
+                        SuperUsers.NONE,
+                        SaslUsers.NONE,
+                        Authenticator.open(),
+                        readOnlyMode,
+                        host.platform().clock());
+    }
+
+    /// All event loops are one thread here, and none of them drives the raft group.
+    private static Coordination withoutIterationBatching(CoordinationService service) {
+        return (Coordination)
+                Proxy.newProxyInstance(
+                        SimulatedZooKeeperServer.class.getClassLoader(),
+                        new Class<?>[] {Coordination.class},
+                        (self, method, arguments) -> {
+                            if (method.getName().equals("changesInTurns")) {
+                                return null;
+                            }
+                            try {
+                                return method.invoke(service, arguments);
+                            } catch (InvocationTargetException thrown) {
+                                throw thrown.getCause();
+                            }
+                        });
+    }
+
+    /// `null`: it does not listen.
+    @Nullable ZooKeeperHead head() {
+        return host.isAlive() ? head : null;
+    }
+}
