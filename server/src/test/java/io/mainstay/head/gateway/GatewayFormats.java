@@ -1,7 +1,7 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.gateway.filter.Answer;
-import io.mainstay.gateway.http.Fields;
+import io.mainstay.gateway.filter.DirectResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.server.golden.Format;
 
 import java.nio.ByteBuffer;
@@ -22,9 +22,9 @@ public final class GatewayFormats {
             List.of(
                     Format.of(
                             "stored/gateway-bucket",
-                            StoredBudgets.Bucket.class,
+                            ZnodeTokenBucketStore.Bucket.class,
                             bucket -> ByteBuffer.wrap(bucket.bytes()),
-                            bytes -> StoredBudgets.Bucket.of(bytes.array())),
+                            bytes -> ZnodeTokenBucketStore.Bucket.of(bytes.array())),
                     Format.of(
                                     "stored/gateway-idempotency",
                                     IdempotencyEntry.class,
@@ -44,17 +44,17 @@ public final class GatewayFormats {
     private GatewayFormats() {}
 
     private static ByteBuffer encode(IdempotencyEntry entry) {
-        Fields fields = new Fields();
+        HeaderFields fields = new HeaderFields();
         entry.headers.forEach(header -> fields.add(header.name, header.value));
-        Answer answer = entry.status == 0 ? null : new Answer(entry.status, fields, entry.body);
-        return ByteBuffer.wrap(new StoredReplies.Entry(entry.fingerprint, answer).bytes());
+        DirectResponse answer = entry.status == 0 ? null : new DirectResponse(entry.status, fields, entry.body);
+        return ByteBuffer.wrap(new ZnodeIdempotencyStore.Entry(entry.fingerprint, answer).bytes());
     }
 
     private static IdempotencyEntry decode(ByteBuffer bytes) {
-        StoredReplies.Entry entry = StoredReplies.Entry.of(bytes.array());
-        Answer answer = entry.answer() == null ? Answer.of(0) : entry.answer();
+        ZnodeIdempotencyStore.Entry entry = ZnodeIdempotencyStore.Entry.of(bytes.array());
+        DirectResponse answer = entry.response() == null ? DirectResponse.of(0) : entry.response();
         List<Header> headers = new ArrayList<>();
-        answer.fields().each((name, value) -> headers.add(new Header(name, value)));
+        answer.fields().forEach((name, value) -> headers.add(new Header(name, value)));
         return new IdempotencyEntry(entry.fingerprint(), answer.status(), headers, answer.body());
     }
 }

@@ -18,26 +18,26 @@ public interface Gateway {
     /// @param by name of a user; empty: nobody was asked for one
     /// @param what is done, a few words
     /// @param digest of the file that it comes from; empty: of none
-    record Change(String by, String what, String digest) {}
+    record ChangeInfo(String author, String description, String digest) {}
 
     /// What requests go by now.
     Router router();
 
     /// All that are kept, the oldest first, the present one last; never empty.
-    List<Version> versions();
+    List<PlanVersion> versions();
 
     /// Takes the place of everything.
     ///
     /// @param expected revision that the plan was made for, refused if it is no longer the present one; -1: whatever there is
-    CompletableFuture<GatewayOutcome> replace(RoutePlan plan, long expected, Change change);
+    CompletableFuture<GatewayOutcome> replace(RoutePlan plan, long expectedRevision, ChangeInfo change);
 
     /// Adds a route or takes the place of the one with its id.
-    CompletableFuture<GatewayOutcome> put(RouteDefinition route, Change change);
+    CompletableFuture<GatewayOutcome> put(RouteDefinition route, ChangeInfo change);
 
-    CompletableFuture<GatewayOutcome> remove(String id, Change change);
+    CompletableFuture<GatewayOutcome> remove(String id, ChangeInfo change);
 
     /// Makes a past version the present one again.
-    CompletableFuture<GatewayOutcome> restore(long revision, Change change);
+    CompletableFuture<GatewayOutcome> restore(long revision, ChangeInfo change);
 
     /// Calls `listener` after requests go by other routes.
     void onChange(Runnable listener);

@@ -9,17 +9,17 @@ public sealed interface GatewayOutcome {
     ///
     /// @param version the present one
     /// @param added ids of routes; `changed` and `removed` likewise
-    record Done(Version version, List<String> added, List<String> changed, List<String> removed)
+    record Done(PlanVersion version, List<String> added, List<String> changed, List<String> removed)
             implements GatewayOutcome {}
 
     /// Nothing was changed.
     ///
     /// @param reason for programs
     /// @param sentences one for each thing that is wrong
-    record Refused(Reason reason, List<String> sentences) implements GatewayOutcome {
+    record Rejected(Reason reason, List<String> messages) implements GatewayOutcome {
 
-        public static Refused of(Reason reason, String sentence) {
-            return new Refused(reason, List.of(sentence));
+        public static Rejected of(Reason reason, String message) {
+            return new Rejected(reason, List.of(message));
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.Map;
 /// @param claims what is said of them: `roles`, `scope`, and all that a token has, parts of objects joined by dots
 public record Caller(String name, Map<String, List<String>> claims) {
 
-    public static final Caller NOBODY = new Caller("", Map.of());
+    public static final Caller ANONYMOUS = new Caller("", Map.of());
 
     private static final List<String> ROLES = List.of("roles", "realm_access.roles");
     private static final List<String> SCOPES = List.of("scope", "scp");
@@ -20,16 +20,16 @@ public record Caller(String name, Map<String, List<String>> claims) {
     }
 
     public List<String> roles() {
-        return all(ROLES);
+        return mergeClaims(ROLES);
     }
 
     public List<String> scopes() {
-        return all(SCOPES);
+        return mergeClaims(SCOPES);
     }
 
-    private List<String> all(List<String> names) {
+    private List<String> mergeClaims(List<String> names) {
         List<String> found = new ArrayList<>();
-        names.forEach(one -> found.addAll(claim(one)));
+        names.forEach(name -> found.addAll(claim(name)));
         return found;
     }
 }

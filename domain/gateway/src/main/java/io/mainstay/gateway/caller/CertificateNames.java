@@ -25,14 +25,14 @@ final class CertificateNames {
                     names.add(String.valueOf(part.getValue()));
                 }
             }
-            Collection<List<?>> others = certificate.getSubjectAlternativeNames();
-            if (others != null) {
-                others.stream()
+            Collection<List<?>> alternativeNames = certificate.getSubjectAlternativeNames();
+            if (alternativeNames != null) {
+                alternativeNames.stream()
                         .map(other -> other.get(1))
                         .filter(String.class::isInstance)
                         .forEach(other -> names.add((String) other));
             }
-        } catch (InvalidNameException | CertificateParsingException odd) {
+        } catch (InvalidNameException | CertificateParsingException unparsable) {
             // It has the names that could be read.
         }
         return names;

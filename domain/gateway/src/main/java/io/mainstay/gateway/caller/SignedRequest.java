@@ -1,6 +1,6 @@
 package io.mainstay.gateway.caller;
 
-import io.mainstay.gateway.http.Request;
+import io.mainstay.gateway.http.GatewayRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,23 +27,23 @@ import javax.crypto.spec.SecretKeySpec;
 public final class SignedRequest {
 
     /// Clocks of others may differ so much; for so long a request can be sent again by whoever saw it.
-    private static final long SKEW_MS = 300_000;
+    private static final long MAX_CLOCK_SKEW_MS = 300_000;
 
     private static final Pattern PART = Pattern.compile("(\\w+)=(?:\"([^\"]*)\"|(\\d+))");
     private static final Map<String, String> ALGORITHMS =
             Map.of("hmac-sha256", "HmacSHA256", "hmac-sha512", "HmacSHA512");
 
-    private final Request request;
+    private final GatewayRequest request;
     private final Map<String, String> parts = new HashMap<>();
-    private final List<String> signed;
+    private final List<String> signedHeaders;
 
-    private SignedRequest(Request request, String header) {
+    private SignedRequest(GatewayRequest request, String header) {
         this.request = request;
         Matcher part = PART.matcher(header);
         while (part.find()) {
             parts.put(part.group(1), part.group(2) == null ? part.group(3) : part.group(2));
         }
-        this.signed =
+        this.signedHeaders =
                 Arrays.asList(
                         parts.getOrDefault("headers", "date")
                                 .toLowerCase(Locale.ROOT)
@@ -51,7 +51,7 @@ public final class SignedRequest {
     }
 
     /// `null`: the request is not signed in this way.
-    public static @Nullable SignedRequest of(Request request) {
+    public static @Nullable SignedRequest of(GatewayRequest request) {
         String header = request.fields().first("authorization");
         return header != null && header.regionMatches(true, 0, "Signature ", 0, 10)
                 ? new SignedRequest(request, header)
@@ -67,15 +67,15 @@ public final class SignedRequest {
     ///
     /// @param secret of the signer
     /// @param hasBody whether one follows: then its digest must be signed, too
-    public String objection(String secret, boolean hasBody) {
+    public String validate(String secret, boolean hasBody) {
         String algorithm = ALGORITHMS.get(parts.getOrDefault("algorithm", ""));
         if (algorithm == null) {
             return "the signature's algorithm is not one of hmac-sha256, hmac-sha512";
         }
-        if (!signed.contains("(request-target)") || !signed.contains("date")) {
+        if (!signedHeaders.contains("(request-target)") || !signedHeaders.contains("date")) {
             return "the signature must cover (request-target) and date";
         }
-        if (hasBody && !signed.contains("digest")) {
+        if (hasBody && !signedHeaders.contains("digest")) {
             return "the signature must cover digest, since there is a body";
         }
         String date = request.fields().first("date");
@@ -83,18 +83,18 @@ public final class SignedRequest {
             long at =
                     Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(String.valueOf(date)))
                             .toEpochMilli();
-            if (Math.abs(at - request.nowMs()) > SKEW_MS) {
+            if (Math.abs(at - request.nowMs()) > MAX_CLOCK_SKEW_MS) {
                 return "the header Date is more than five minutes away";
             }
         } catch (DateTimeParseException unreadable) {
             return "the header Date is missing or not as 'Tue, 03 Jun 2025 10:00:00 GMT'";
         }
-        return matches(algorithm, secret) ? "" : "the signature is wrong";
+        return hasValidSignature(algorithm, secret) ? "" : "the signature is wrong";
     }
 
-    private boolean matches(String algorithm, String secret) {
+    private boolean hasValidSignature(String algorithm, String secret) {
         StringBuilder text = new StringBuilder();
-        for (String name : signed) {
+        for (String name : signedHeaders) {
             boolean target = name.equals("(request-target)");
             if (!target && !request.fields().has(name)) {
                 return false;
@@ -106,32 +106,32 @@ public final class SignedRequest {
                             target
                                     ? request.method().toLowerCase(Locale.ROOT)
                                             + " "
-                                            + request.firstTarget()
+                                            + request.originalTarget()
                                     : String.join(", ", request.fields().all(name)));
         }
         try {
             Mac mac = Mac.getInstance(algorithm);
             mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), algorithm));
-            byte[] made = mac.doFinal(text.toString().getBytes(StandardCharsets.ISO_8859_1));
+            byte[] expected = mac.doFinal(text.toString().getBytes(StandardCharsets.ISO_8859_1));
             return MessageDigest.isEqual(
-                    made, Base64.getDecoder().decode(parts.getOrDefault("signature", "")));
-        } catch (IllegalArgumentException noBase64) {
+                    expected, Base64.getDecoder().decode(parts.getOrDefault("signature", "")));
+        } catch (IllegalArgumentException notBase64) {
             return false;
-        } catch (GeneralSecurityException broken) {
-            throw new IllegalStateException("every Java has " + algorithm, broken);
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException("every Java has " + algorithm, impossible);
         }
     }
 
     /// Whether the digest that was signed is that of the body.
-    public boolean covers(byte[] body) {
+    public boolean matchesBodyDigest(byte[] body) {
         String digest = request.fields().first("digest");
         return digest != null
                 && digest.regionMatches(true, 0, "SHA-256=", 0, 8)
-                && Digests.same(digest.substring(8), digest(body));
+                && SecretDigests.constantTimeEquals(digest.substring(8), digest(body));
     }
 
     /// SHA-256 in Base64, as the header `Digest` has it.
     public static String digest(byte[] bytes) {
-        return Base64.getEncoder().encodeToString(Digests.sha256(bytes));
+        return Base64.getEncoder().encodeToString(SecretDigests.sha256(bytes));
     }
 }

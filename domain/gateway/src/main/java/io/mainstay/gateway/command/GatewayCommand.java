@@ -7,18 +7,18 @@ import io.mainstay.gateway.plan.RoutePlan;
 public sealed interface GatewayCommand {
 
     /// Who changes, and what they said to it. See [io.mainstay.gateway.api.Version].
-    record Note(String by, String what, String digest) {}
+    record AuditInfo(String author, String description, String digest) {}
 
     /// Takes the place of all there is.
     ///
     /// @param expected revision that it was made for; -1: whatever there is
-    record Replace(Note note, long expected, RoutePlan plan) implements GatewayCommand {}
+    record Replace(AuditInfo audit, long expectedRevision, RoutePlan plan) implements GatewayCommand {}
 
     /// Adds a route, or takes the place of the one with that id, at its place.
-    record Put(Note note, RouteDefinition route) implements GatewayCommand {}
+    record Put(AuditInfo audit, RouteDefinition route) implements GatewayCommand {}
 
-    record Remove(Note note, String id) implements GatewayCommand {}
+    record Remove(AuditInfo audit, String id) implements GatewayCommand {}
 
     /// Makes a past version the present one again.
-    record Restore(Note note, long revision) implements GatewayCommand {}
+    record Restore(AuditInfo audit, long revision) implements GatewayCommand {}
 }

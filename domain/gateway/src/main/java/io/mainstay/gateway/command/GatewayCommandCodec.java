@@ -3,7 +3,7 @@ package io.mainstay.gateway.command;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.gateway.command.GatewayCommand.Note;
+import io.mainstay.gateway.command.GatewayCommand.AuditInfo;
 import io.mainstay.gateway.command.GatewayCommand.Put;
 import io.mainstay.gateway.command.GatewayCommand.Remove;
 import io.mainstay.gateway.command.GatewayCommand.Replace;
@@ -31,7 +31,7 @@ public final class GatewayCommandCodec {
     /// Level of the log's format that has all of them.
     public static final int LEVEL = 2;
 
-    private static final int STEP_BYTES = 64 << 10;
+    private static final int INITIAL_BUFFER_BYTES = 64 << 10;
 
     private GatewayCommandCodec() {}
 
@@ -39,72 +39,72 @@ public final class GatewayCommandCodec {
         FieldWriter out = new FieldWriter(512);
         switch (command) {
             case Replace replace -> {
-                note(out.number(1), replace.note());
-                out.number(replace.expected() + 1);
-                FieldWriter plan = new FieldWriter(STEP_BYTES);
+                writeAudit(out.number(1), replace.audit());
+                out.number(replace.expectedRevision() + 1);
+                FieldWriter plan = new FieldWriter(INITIAL_BUFFER_BYTES);
                 PlanCodec.write(plan, replace.plan());
-                out.bytes(packed(plan.finish()));
+                out.bytes(compress(plan.finish()));
             }
             case Put put -> {
-                note(out.number(2), put.note());
+                writeAudit(out.number(2), put.audit());
                 PlanCodec.write(out, put.route());
             }
-            case Remove remove -> note(out.number(3), remove.note()).text(remove.id());
-            case Restore restore -> note(out.number(4), restore.note()).number(restore.revision());
+            case Remove remove -> writeAudit(out.number(3), remove.audit()).text(remove.id());
+            case Restore restore -> writeAudit(out.number(4), restore.audit()).number(restore.revision());
         }
         return out.finish();
     }
 
     /// Returns the size of a plan before compression, which [#decode] limits.
     public static int planBytes(RoutePlan plan) {
-        FieldWriter out = new FieldWriter(STEP_BYTES);
+        FieldWriter out = new FieldWriter(INITIAL_BUFFER_BYTES);
         PlanCodec.write(out, plan);
         return out.finish().remaining();
     }
 
-    private static FieldWriter note(FieldWriter out, Note note) {
-        return out.text(note.by()).text(note.what()).text(note.digest());
+    private static FieldWriter writeAudit(FieldWriter out, AuditInfo audit) {
+        return out.text(audit.author()).text(audit.description()).text(audit.digest());
     }
 
     /// A failed check if the bytes are no command.
     public static GatewayCommand decode(ByteBuffer bytes) {
         FieldReader in = new FieldReader(bytes);
         long kind = in.number();
-        Note note = new Note(in.text(), in.text(), in.text());
+        AuditInfo audit = new AuditInfo(in.text(), in.text(), in.text());
         if (kind == 1) {
-            long expected = in.number() - 1;
-            FieldReader plan = new FieldReader(ByteBuffer.wrap(unpacked(in.bytes())));
-            return new Replace(note, expected, PlanCodec.plan(plan));
+            long expectedRevision = in.number() - 1;
+            FieldReader plan = new FieldReader(ByteBuffer.wrap(decompress(in.bytes())));
+            return new Replace(audit, expectedRevision, PlanCodec.readPlan(plan));
         } else if (kind == 2) {
-            return new Put(note, PlanCodec.route(in));
+            return new Put(audit, PlanCodec.readRoute(in));
         } else if (kind == 3) {
-            return new Remove(note, in.text());
+            return new Remove(audit, in.text());
         } else if (kind == 4) {
-            return new Restore(note, in.number());
+            return new Restore(audit, in.number());
         }
         throw new Check.InvariantViolation("gateway command of kind " + kind);
     }
 
-    private static byte[] packed(ByteBuffer plan) {
+    private static byte[] compress(ByteBuffer plan) {
         try (Deflater deflater = new Deflater()) {
             deflater.setInput(plan);
             deflater.finish();
-            byte[] packed = new byte[STEP_BYTES];
+            byte[] compressed = new byte[INITIAL_BUFFER_BYTES];
             int length = 0;
             while (!deflater.finished()) {
-                if (length == packed.length) {
-                    packed = Arrays.copyOf(packed, packed.length * 2);
+                if (length == compressed.length) {
+                    compressed = Arrays.copyOf(compressed, compressed.length * 2);
                 }
-                length += deflater.deflate(packed, length, packed.length - length);
+                length += deflater.deflate(compressed, length, compressed.length - length);
             }
-            return Arrays.copyOf(packed, length);
+            return Arrays.copyOf(compressed, length);
         }
     }
 
-    private static byte[] unpacked(byte[] packed) {
+    private static byte[] decompress(byte[] compressed) {
         try (Inflater inflater = new Inflater()) {
-            inflater.setInput(packed);
-            byte[] plan = new byte[STEP_BYTES];
+            inflater.setInput(compressed);
+            byte[] plan = new byte[INITIAL_BUFFER_BYTES];
             int length = 0;
             while (!inflater.finished()) {
                 if (length == plan.length) {
@@ -114,13 +114,13 @@ public final class GatewayCommandCodec {
                             length);
                     plan = Arrays.copyOf(plan, plan.length * 2);
                 }
-                int more = inflater.inflate(plan, length, plan.length - length);
-                Check.that(more > 0 || inflater.finished(), "a packed plan ends early");
-                length += more;
+                int inflated = inflater.inflate(plan, length, plan.length - length);
+                Check.that(inflated > 0 || inflater.finished(), "a packed plan ends early");
+                length += inflated;
             }
             return Arrays.copyOf(plan, length);
-        } catch (DataFormatException damaged) {
-            throw new Check.InvariantViolation("a packed plan cannot be read: " + damaged);
+        } catch (DataFormatException corrupt) {
+            throw new Check.InvariantViolation("a packed plan cannot be read: " + corrupt);
         }
     }
 }

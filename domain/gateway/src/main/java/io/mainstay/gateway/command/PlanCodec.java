@@ -26,17 +26,17 @@ public final class PlanCodec {
 
     public static void write(FieldWriter out, RoutePlan plan) {
         clauses(out, plan.defaultFilters());
-        texts(out, plan.settings());
+        stringMap(out, plan.settings());
         out.number(plan.routes().size());
         plan.routes().forEach(route -> write(out, route));
     }
 
-    public static RoutePlan plan(FieldReader in) {
+    public static RoutePlan readPlan(FieldReader in) {
         List<Clause> defaultFilters = clauses(in);
-        SortedMap<String, String> settings = texts(in);
+        SortedMap<String, String> settings = stringMap(in);
         List<RouteDefinition> routes = new ArrayList<>();
-        for (int left = in.count(1); left > 0; left--) {
-            routes.add(route(in));
+        for (int remaining = in.count(1); remaining > 0; remaining--) {
+            routes.add(readRoute(in));
         }
         return new RoutePlan(defaultFilters, settings, routes);
     }
@@ -45,33 +45,33 @@ public final class PlanCodec {
         out.text(route.id()).text(route.uri()).number(route.order() - (long) Integer.MIN_VALUE);
         clauses(out, route.predicates());
         clauses(out, route.filters());
-        texts(out, route.metadata());
+        stringMap(out, route.metadata());
     }
 
-    public static RouteDefinition route(FieldReader in) {
+    public static RouteDefinition readRoute(FieldReader in) {
         return new RouteDefinition(
                 in.text(),
                 in.text(),
                 (int) (in.number() + Integer.MIN_VALUE),
                 clauses(in),
                 clauses(in),
-                texts(in));
+                stringMap(in));
     }
 
     public static void clauses(FieldWriter out, List<Clause> clauses) {
         out.number(clauses.size());
         for (Clause clause : clauses) {
             out.text(clause.name());
-            texts(out, clause.args());
+            stringMap(out, clause.args());
         }
     }
 
     public static List<Clause> clauses(FieldReader in) {
         List<Clause> clauses = new ArrayList<>();
-        for (int left = in.count(1); left > 0; left--) {
+        for (int remaining = in.count(1); remaining > 0; remaining--) {
             String name = in.text();
             LinkedHashMap<String, String> args = new LinkedHashMap<>();
-            for (int more = in.count(2); more > 0; more--) {
+            for (int remainingArgs = in.count(2); remainingArgs > 0; remainingArgs--) {
                 args.put(in.text(), in.text());
             }
             clauses.add(new Clause(name, args));
@@ -79,16 +79,16 @@ public final class PlanCodec {
         return clauses;
     }
 
-    public static void texts(FieldWriter out, Map<String, String> texts) {
-        out.number(texts.size());
-        texts.forEach((key, value) -> out.text(key).text(value));
+    public static void stringMap(FieldWriter out, Map<String, String> map) {
+        out.number(map.size());
+        map.forEach((key, value) -> out.text(key).text(value));
     }
 
-    public static SortedMap<String, String> texts(FieldReader in) {
-        SortedMap<String, String> texts = new TreeMap<>();
-        for (int left = in.count(2); left > 0; left--) {
-            texts.put(in.text(), in.text());
+    public static SortedMap<String, String> stringMap(FieldReader in) {
+        SortedMap<String, String> map = new TreeMap<>();
+        for (int remaining = in.count(2); remaining > 0; remaining--) {
+            map.put(in.text(), in.text());
         }
-        return texts;
+        return map;
     }
 }

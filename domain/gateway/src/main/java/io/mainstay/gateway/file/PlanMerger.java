@@ -1,6 +1,6 @@
 package io.mainstay.gateway.file;
 
-import io.mainstay.gateway.filter.Filters;
+import io.mainstay.gateway.filter.FilterFactory;
 import io.mainstay.gateway.filter.PlanSettings;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
@@ -24,41 +24,41 @@ final class PlanMerger {
 
     /// @param generatedIds those of `added` that the file does not contain
     static RoutePlan merge(
-            RoutePlan present, RoutePlan added, Set<String> generatedIds, Remarks remarks) {
+            RoutePlan current, RoutePlan added, Set<String> generatedIds, FileDiagnostics diagnostics) {
         Map<String, RouteDefinition> routes = new LinkedHashMap<>();
-        present.routes().forEach(route -> routes.put(route.id(), route));
+        current.routes().forEach(route -> routes.put(route.id(), route));
         for (RouteDefinition route : added.routes()) {
             RouteDefinition replaced = routes.put(route.id(), route);
             if (replaced != null && generatedIds.contains(route.id()) && !replaced.equals(route)) {
-                remarks.problem(
-                        remarks.line(route),
+                diagnostics.problem(
+                        diagnostics.line(route),
                         "this route has no id and would replace the route '%s': give it that id, or a new one"
                                 .formatted(route.id()));
             }
         }
         return new RoutePlan(
-                defaultFilters(present.defaultFilters(), added.defaultFilters(), remarks),
-                settings(present.settings(), added.settings()),
+                defaultFilters(current.defaultFilters(), added.defaultFilters(), diagnostics),
+                settings(current.settings(), added.settings()),
                 List.copyOf(routes.values()));
     }
 
     private static List<Clause> defaultFilters(
-            List<Clause> present, List<Clause> added, Remarks remarks) {
+            List<Clause> current, List<Clause> added, FileDiagnostics diagnostics) {
         if (added.isEmpty()) {
-            return present;
+            return current;
         }
-        int line = remarks.line(added.getFirst());
-        for (Clause old : present) {
+        int line = diagnostics.line(added.getFirst());
+        for (Clause old : current) {
             if (added.stream().anyMatch(filter -> filter.name().equals(old.name()))) {
                 continue;
             }
-            if (Filters.isGuard(old)) {
-                remarks.problem(
+            if (FilterFactory.isGuard(old)) {
+                diagnostics.problem(
                         line,
                         "these default filters would replace the present ones, and remove %s from every route: repeat it here, or import a whole file without --add"
                                 .formatted(old.name()));
             } else {
-                remarks.note(
+                diagnostics.note(
                         line,
                         "these default filters replace the present ones: %s is removed"
                                 .formatted(old.name()));
@@ -69,10 +69,10 @@ final class PlanMerger {
 
     /// A setting replaces its other spellings, and a list replaces the earlier list whole.
     private static SortedMap<String, String> settings(
-            Map<String, String> present, Map<String, String> added) {
+            Map<String, String> current, Map<String, String> added) {
         Set<String> replaced =
                 added.keySet().stream().map(PlanMerger::settingName).collect(Collectors.toSet());
-        SortedMap<String, String> settings = new TreeMap<>(present);
+        SortedMap<String, String> settings = new TreeMap<>(current);
         settings.keySet().removeIf(key -> replaced.contains(settingName(key)));
         settings.putAll(added);
         return settings;
@@ -85,9 +85,9 @@ final class PlanMerger {
         int open = name.indexOf('[');
         int close = name.lastIndexOf(']');
         return open >= 0 && close > open
-                ? PlanSettings.plain(name.substring(0, open))
+                ? PlanSettings.normalize(name.substring(0, open))
                         + name.substring(open, close)
-                        + PlanSettings.plain(name.substring(close))
-                : name.substring(0, from) + PlanSettings.plain(name.substring(from));
+                        + PlanSettings.normalize(name.substring(close))
+                : name.substring(0, from) + PlanSettings.normalize(name.substring(from));
     }
 }

@@ -46,7 +46,7 @@ final class YamlTree {
     }
 
     /// Returns `null` after the last document.
-    @Nullable Node nextDocument() throws FileProblemException {
+    @Nullable Node nextDocument() throws RouteFileException {
         anchors.clear();
         while (parser.hasNext()) {
             Event event = parser.next();
@@ -57,14 +57,14 @@ final class YamlTree {
         return null;
     }
 
-    private Node node(NodeEvent event, int depth) throws FileProblemException {
+    private Node node(NodeEvent event, int depth) throws RouteFileException {
         int line = event.getStartMark().map(Mark::getLine).orElse(-1) + 1;
         // A value has a key and a share of its collections.
-        FileLimits.check(++nodes / 4, 0, line);
+        RouteFileLimits.check(++nodes / 4, 0, line);
         if (event instanceof AliasEvent alias) {
             Node anchored = anchors.get(alias.getAlias().getValue());
             if (anchored == null) {
-                throw new FileProblemException(
+                throw new RouteFileException(
                         line, "this is not YAML: found undefined alias " + alias.getAlias());
             }
             return anchored;
@@ -74,7 +74,7 @@ final class YamlTree {
             return anchor(event, new Scalar(scalar.getValue(), plain, line));
         }
         if (depth > MAX_DEPTH) {
-            throw new FileProblemException(line, TOO_DEEP);
+            throw new RouteFileException(line, TOO_DEEP);
         }
         List<Node> children = new ArrayList<>(2);
         Node collection =

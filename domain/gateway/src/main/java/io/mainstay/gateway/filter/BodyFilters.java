@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.http.Response;
+import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -12,62 +12,62 @@ import java.util.concurrent.CompletableFuture;
 final class BodyFilters {
 
     /// Of a request that is changed; it is held back until it is here.
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_REQUEST_BODY_BYTES = 1 << 20;
 
     private BodyFilters() {}
 
     static RouteFilter of(Clause clause) throws BadClauseException {
         BodyEdit edit = BodyEdit.of(clause);
-        return clause.name().contains("Request") ? new OfRequest(edit) : new OfResponse(edit);
+        return clause.name().contains("Request") ? new RequestEditFilter(edit) : new ResponseEditFilter(edit);
     }
 
-    private record OfRequest(BodyEdit edit) implements RouteFilter {
+    private record RequestEditFilter(BodyEdit edit) implements RouteFilter {
 
         @Override
-        public @Nullable Answer before(Call call) {
-            if (!call.body().isExpected() || !edit.concerns(call.request().fields())) {
+        public @Nullable DirectResponse before(FilterContext context) {
+            if (!context.body().isExpected() || !edit.appliesTo(context.request().fields())) {
                 return null;
             }
             // Forwarded unchanged, it would keep the fields that the route removes or overwrites.
-            if (BodyEdit.isEncoded(call.request().fields())) {
-                return Answer.told(
+            if (BodyEdit.isEncoded(context.request().fields())) {
+                return DirectResponse.error(
                         415,
                         "bad-body",
                         "this route changes request bodies: send the body without Content-Encoding",
-                        call.routeId());
+                        context.routeId());
             }
-            CompletableFuture<byte @Nullable []> body = call.body().bytes(MOST_BYTES);
+            CompletableFuture<byte @Nullable []> body = context.body().bytes(MAX_REQUEST_BODY_BYTES);
             if (!body.isDone()) {
-                call.await(body);
+                context.await(body);
                 return null;
             }
             byte[] bytes = body.join();
             if (bytes == null) {
-                return Answer.told(
+                return DirectResponse.error(
                         413,
                         "body-too-large",
-                        "this route changes bodies of up to " + MOST_BYTES + " bytes",
-                        call.routeId());
+                        "this route changes bodies of up to " + MAX_REQUEST_BODY_BYTES + " bytes",
+                        context.routeId());
             }
-            byte[] edited = edit.edited(call, bytes);
+            byte[] edited = edit.apply(context, bytes);
             if (edited == null) {
-                return Answer.told(400, "bad-body", "the body is no JSON", call.routeId());
+                return DirectResponse.error(400, "bad-body", "the body is no JSON", context.routeId());
             }
-            call.body().replace(edited);
+            context.body().replace(edited);
             return null;
         }
     }
 
-    private record OfResponse(BodyEdit edit) implements BodyChange {
+    private record ResponseEditFilter(BodyEdit edit) implements ResponseBodyFilter {
 
         @Override
-        public boolean concerns(Response response) {
-            return edit.concerns(response.fields());
+        public boolean appliesTo(GatewayResponse response) {
+            return edit.appliesTo(response.fields());
         }
 
         @Override
-        public byte @Nullable [] changed(Call call, byte[] body) {
-            return edit.edited(call, body);
+        public byte @Nullable [] transform(FilterContext context, byte[] body) {
+            return edit.apply(context, body);
         }
     }
 }

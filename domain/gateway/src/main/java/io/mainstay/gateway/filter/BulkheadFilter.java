@@ -1,6 +1,6 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.plan.Clause;
 
@@ -12,48 +12,48 @@ import java.util.concurrent.CompletableFuture;
 /// others.
 ///
 /// @param name routes with the same one share the places
-public record BulkheadFilter(String name, int most, int queue, long waitMs) implements RouteFilter {
+public record BulkheadFilter(String name, int maxConcurrent, int maxWaiting, long waitMs) implements RouteFilter {
 
     static BulkheadFilter of(Clause clause, String routeId) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "most", "queue", "wait", "name");
-        args.needed("most");
-        int most = (int) args.number("most", 0, 1, 1_000_000);
-        int queue = (int) args.number("queue", 0, 0, 1_000_000);
-        long wait = args.durationMs("wait", queue == 0 ? 0 : 1_000);
+        ClauseArguments args = ClauseArguments.of(clause, "most", "queue", "wait", "name");
+        args.required("most");
+        int maxConcurrent = (int) args.number("most", 0, 1, 1_000_000);
+        int maxWaiting = (int) args.number("queue", 0, 0, 1_000_000);
+        long wait = args.durationMs("wait", maxWaiting == 0 ? 0 : 1_000);
         String name = args.text("name");
-        args.noOthers();
+        args.rejectUnknown();
         return new BulkheadFilter(
-                name == null ? "route " + routeId : "name " + name, most, queue, wait);
+                name == null ? "route " + routeId : "name " + name, maxConcurrent, maxWaiting, wait);
     }
 
     @Override
-    public @Nullable Answer before(Call call) {
-        Rooms rooms = call.means().rooms();
+    public @Nullable DirectResponse before(FilterContext context) {
+        BulkheadRegistry bulkheads = context.services().bulkheads();
         @SuppressWarnings("unchecked") // nobody else keeps something for this filter
-        CompletableFuture<Boolean> place = (CompletableFuture<Boolean>) call.kept(this);
-        if (place == null) {
-            CompletableFuture<Boolean> asked = rooms.enter(name, most, queue, waitMs);
-            place = asked;
-            call.keep(this, asked);
-            call.atEnd(
+        CompletableFuture<Boolean> permit = (CompletableFuture<Boolean>) context.state(this);
+        if (permit == null) {
+            CompletableFuture<Boolean> acquisition = bulkheads.acquire(name, maxConcurrent, maxWaiting, waitMs);
+            permit = acquisition;
+            context.setState(this, acquisition);
+            context.onEnd(
                     () -> {
-                        if (!asked.complete(false) && asked.join()) {
-                            rooms.leave(name);
+                        if (!acquisition.complete(false) && acquisition.join()) {
+                            bulkheads.release(name);
                         }
                     });
         }
-        if (!place.isDone()) {
-            call.await(place);
+        if (!permit.isDone()) {
+            context.await(permit);
             return null;
         }
-        return place.join()
+        return permit.join()
                 ? null
-                : Answer.told(
+                : DirectResponse.error(
                                 503,
                                 "bulkhead-full",
                                 "%d requests are under way to this service, and no place was free within %d ms"
-                                        .formatted(most, waitMs),
-                                call.routeId())
-                        .with("Retry-After", "1");
+                                        .formatted(maxConcurrent, waitMs),
+                                context.routeId())
+                        .withHeader("Retry-After", "1");
     }
 }

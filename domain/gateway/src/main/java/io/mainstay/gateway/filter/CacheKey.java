@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.http.Fields;
-import io.mainstay.gateway.http.Request;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.GatewayRequest;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -17,14 +17,14 @@ import java.util.TreeSet;
 /// Confined to the request's event loop.
 public final class CacheKey {
 
-    private final Fields arrived;
+    private final HeaderFields originalHeaders;
     private final StringBuilder address;
     private final StringBuilder callers = new StringBuilder();
-    private Fields filtered = new Fields();
+    private HeaderFields filteredHeaders = new HeaderFields();
 
     /// @param request before any filter has changed it
-    public CacheKey(Request request) {
-        arrived = request.fields().copy();
+    public CacheKey(GatewayRequest request) {
+        originalHeaders = request.fields().copy();
         address = new StringBuilder(request.host()).append(request.target());
         X509Certificate certificate = request.certificate();
         if (certificate != null) {
@@ -37,10 +37,10 @@ public final class CacheKey {
     /// Adds what a route's filters made of the request. A forward or fallback adds another route.
     ///
     /// @param target where that route sends the request
-    public void addRoute(Call call, Url target) {
-        filtered = call.request().fields().copy();
-        address.append('\n').append(target).append(' ').append(call.request().target());
-        callers.append('\n').append(call.caller().name());
+    public void addRoute(FilterContext context, TargetUrl target) {
+        filteredHeaders = context.request().fields().copy();
+        address.append('\n').append(target).append(' ').append(context.request().target());
+        callers.append('\n').append(context.caller().name());
     }
 
     /// Returns the part of the key that does not depend on the caller or on `Vary`.
@@ -56,7 +56,7 @@ public final class CacheKey {
         vary.forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
         StringBuilder key = new StringBuilder(address).append('\n').append(callers);
         for (String name : names) {
-            key.append('\n').append(name).append(arrived.all(name)).append(filtered.all(name));
+            key.append('\n').append(name).append(originalHeaders.all(name)).append(filteredHeaders.all(name));
         }
         return key.toString();
     }

@@ -1,6 +1,6 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.plan.Clause;
 
@@ -10,11 +10,11 @@ import io.mainstay.gateway.plan.Clause;
 public record HedgeFilter(long afterMs, int percent) implements RouteFilter {
 
     static HedgeFilter of(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "after", "percent");
-        args.needed("after");
+        ClauseArguments args = ClauseArguments.of(clause, "after", "percent");
+        args.required("after");
         long after = args.durationMs("after", 0);
         int percent = (int) args.number("percent", 10, 1, 100);
-        args.noOthers();
+        args.rejectUnknown();
         return new HedgeFilter(Math.max(1, after), percent);
     }
 }

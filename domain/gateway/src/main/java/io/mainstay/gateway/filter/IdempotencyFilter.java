@@ -1,10 +1,10 @@
 package io.mainstay.gateway.filter;
 
 import io.mainstay.gateway.caller.SignedRequest;
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.filter.Replies.Claim;
-import io.mainstay.gateway.http.Request;
+import io.mainstay.gateway.filter.IdempotencyStore.Claim;
+import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -23,128 +23,128 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
         implements RouteFilter {
 
     private static final Set<String> METHODS = Set.of("POST", "PATCH");
-    private static final int MOST_CHARACTERS = 255;
+    private static final int MAX_KEY_CHARS = 255;
 
     /// Of a request that can be compared with an earlier one.
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_REQUEST_BODY_BYTES = 1 << 20;
 
     static IdempotencyFilter of(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "ttl", "wait", "required");
-        String header = args.text("header") == null ? "Idempotency-Key" : args.neededName("header");
+        ClauseArguments args = ClauseArguments.of(clause, "ttl", "wait", "required");
+        String header = args.text("header") == null ? "Idempotency-Key" : args.requiredHeaderName("header");
         long ttl = args.durationMs("ttl", 86_400_000);
         long wait = args.durationMs("wait", 10_000);
         boolean required = args.flag("required", false);
-        args.noOthers();
+        args.rejectUnknown();
         if (ttl < 1_000) {
             throw new BadClauseException("IdempotencyKey's ttl must be 1s or more");
         }
         return new IdempotencyFilter(header, ttl, wait, required);
     }
 
-    private static Answer told(Call call, int status, String code, String message) {
-        return Answer.told(status, code, message, call.routeId());
+    private static DirectResponse error(FilterContext context, int status, String code, String message) {
+        return DirectResponse.error(status, code, message, context.routeId());
     }
 
     @Override
-    public @Nullable Answer before(Call call) {
-        Request request = call.request();
+    public @Nullable DirectResponse before(FilterContext context) {
+        GatewayRequest request = context.request();
         if (!METHODS.contains(request.method())) {
             return null;
         }
         String key = request.fields().first(header);
-        if (key == null || key.isBlank() || key.length() > MOST_CHARACTERS) {
+        if (key == null || key.isBlank() || key.length() > MAX_KEY_CHARS) {
             return key == null && !required
                     ? null
-                    : told(
-                            call,
+                    : error(
+                            context,
                             400,
                             "idempotency-key",
                             "the header %s must have 1 to %d characters"
-                                    .formatted(header, MOST_CHARACTERS));
+                                    .formatted(header, MAX_KEY_CHARS));
         }
-        CompletableFuture<byte @Nullable []> body = call.body().bytes(MOST_BYTES);
+        CompletableFuture<byte @Nullable []> body = context.body().bytes(MAX_REQUEST_BODY_BYTES);
         if (!body.isDone()) {
-            call.await(body);
+            context.await(body);
             return null;
         }
         byte[] bytes = body.join();
         if (bytes == null) {
-            return told(
-                    call,
+            return error(
+                    context,
                     413,
                     "body-too-large",
-                    "with " + header + " a body has at most " + MOST_BYTES + " bytes");
+                    "with " + header + " a body has at most " + MAX_REQUEST_BODY_BYTES + " bytes");
         }
-        return claimed(call, key, fingerprint(request, bytes));
+        return claimKey(context, key, fingerprint(request, bytes));
     }
 
-    private static String fingerprint(Request request, byte[] body) {
+    private static String fingerprint(GatewayRequest request, byte[] body) {
         return digest(
-                request.method() + ' ' + request.firstTarget() + '\n' + SignedRequest.digest(body));
+                request.method() + ' ' + request.originalTarget() + '\n' + SignedRequest.digest(body));
     }
 
     private static String digest(String text) {
         return SignedRequest.digest(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private @Nullable Answer claimed(Call call, String key, String fingerprint) {
+    private @Nullable DirectResponse claimKey(FilterContext context, String key, String fingerprint) {
         // Keys of one caller mean nothing to another one.
-        String who = call.caller().name();
-        String whose =
-                who.isEmpty()
-                        ? String.valueOf(call.request().fields().first("authorization"))
-                        : "caller " + who;
-        String id = digest(call.routeId() + '\n' + whose + '\n' + key);
-        CompletableFuture<Claim> claim = call.claim();
+        String callerName = context.caller().name();
+        String scope =
+                callerName.isEmpty()
+                        ? String.valueOf(context.request().fields().first("authorization"))
+                        : "caller " + callerName;
+        String id = digest(context.routeId() + '\n' + scope + '\n' + key);
+        CompletableFuture<Claim> claim = context.claim();
         if (claim == null) {
-            CompletableFuture<Claim> asked =
-                    call.means().replies().claim(id, fingerprint, ttlMs, waitMs);
-            claim = asked;
-            call.claim(asked);
-            call.atEnd(() -> unused(call, asked, id));
+            CompletableFuture<Claim> newClaim =
+                    context.services().idempotencyStore().claim(id, fingerprint, ttlMs, waitMs);
+            claim = newClaim;
+            context.claim(newClaim);
+            context.onEnd(() -> releaseIfUnused(context, newClaim, id));
         }
         if (!claim.isDone()) {
-            call.await(claim);
+            context.await(claim);
             return null;
         }
-        call.keep(this, claim);
+        context.setState(this, claim);
         return switch (claim.join()) {
             case Claim.First _ -> {
-                call.keeper(new Keeper(call.means().replies(), id, fingerprint));
+                context.recorder(new IdempotencyRecorder(context.services().idempotencyStore(), id, fingerprint));
                 yield null;
             }
-            case Claim.Answered(String its, Answer answer) ->
-                    its.equals(fingerprint)
-                            ? answer.with("Idempotency-Replayed", "true")
-                            : other(call);
-            case Claim.Running(String its) ->
-                    its.equals(fingerprint)
-                            ? told(
-                                    call,
+            case Claim.Completed(String storedFingerprint, DirectResponse stored) ->
+                    storedFingerprint.equals(fingerprint)
+                            ? stored.withHeader("Idempotency-Replayed", "true")
+                            : keyReusedError(context);
+            case Claim.InProgress(String storedFingerprint) ->
+                    storedFingerprint.equals(fingerprint)
+                            ? error(
+                                    context,
                                     409,
                                     "still-running",
                                     "the first request with this key has no answer yet")
-                            : other(call);
-            case Claim.Unknown(String why) ->
-                    told(call, 503, "idempotency-unavailable", "keys cannot be looked up: " + why);
+                            : keyReusedError(context);
+            case Claim.Unknown(String reason) ->
+                    error(context, 503, "idempotency-unavailable", "keys cannot be looked up: " + reason);
         };
     }
 
     /// The client was gone before the answer to the claim came.
-    private void unused(Call call, CompletableFuture<Claim> claim, String id) {
-        if (call.kept(this) == null) {
+    private void releaseIfUnused(FilterContext context, CompletableFuture<Claim> claim, String id) {
+        if (context.state(this) == null) {
             claim.thenAccept(
-                    known -> {
-                        if (known instanceof Claim.First) {
-                            call.means().replies().release(id);
+                    result -> {
+                        if (result instanceof Claim.First) {
+                            context.services().idempotencyStore().release(id);
                         }
                     });
         }
     }
 
-    private Answer other(Call call) {
-        return told(
-                call,
+    private DirectResponse keyReusedError(FilterContext context) {
+        return error(
+                context,
                 422,
                 "idempotency-key-reused",
                 "another request was sent with this " + header);

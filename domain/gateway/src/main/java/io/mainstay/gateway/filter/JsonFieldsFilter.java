@@ -1,8 +1,8 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.http.Response;
+import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -19,15 +19,15 @@ import java.util.Locale;
 ///
 /// @param names of the fields
 /// @param everywhere whether also within other objects
-public record JsonFieldsFilter(List<String> names, boolean everywhere) implements BodyChange {
+public record JsonFieldsFilter(List<String> names, boolean recursive) implements ResponseBodyFilter {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     static JsonFieldsFilter of(Clause clause) throws BadClauseException {
-        List<String> names = Arguments.list(clause);
+        List<String> names = ClauseArguments.list(clause);
         String last = names.getLast().toLowerCase(Locale.ROOT);
-        boolean flagged = last.equals("true") || last.equals("false");
-        if (flagged) {
+        boolean hasFlag = last.equals("true") || last.equals("false");
+        if (hasFlag) {
             names.removeLast();
         }
         if (names.isEmpty()) {
@@ -37,13 +37,13 @@ public record JsonFieldsFilter(List<String> names, boolean everywhere) implement
     }
 
     @Override
-    public boolean concerns(Response response) {
+    public boolean appliesTo(GatewayResponse response) {
         String type = response.fields().first("content-type");
         return type != null && type.toLowerCase(Locale.ROOT).matches("application/json(\\s*;.*)?");
     }
 
     @Override
-    public byte @Nullable [] changed(Call call, byte[] body) {
+    public byte @Nullable [] transform(FilterContext context, byte[] body) {
         try {
             JsonNode node = MAPPER.readTree(body);
             remove(node);
@@ -57,7 +57,7 @@ public record JsonFieldsFilter(List<String> names, boolean everywhere) implement
         if (node instanceof ObjectNode object) {
             object.remove(names);
         }
-        if (everywhere) {
+        if (recursive) {
             node.forEach(this::remove);
         }
     }

@@ -28,10 +28,10 @@ public final class LegacyValues {
     private static RouteDefinition route(RouteDefinition route, PlanSettings settings) {
         SortedMap<String, String> metadata = new TreeMap<>(route.metadata());
         try {
-            Balance.servers(new PlanSettings(metadata));
+            LoadBalancingPolicy.servers(new PlanSettings(metadata));
         } catch (BadClauseException invalid) {
-            String servers = PlanSettings.plain(Balance.SERVERS);
-            metadata.keySet().removeIf(key -> PlanSettings.plain(key).startsWith(servers));
+            String servers = PlanSettings.normalize(LoadBalancingPolicy.SERVERS);
+            metadata.keySet().removeIf(key -> PlanSettings.normalize(key).startsWith(servers));
         }
         return new RouteDefinition(
                 route.id(),
@@ -56,9 +56,9 @@ public final class LegacyValues {
         return new Clause(filter.name(), args);
     }
 
-    private static boolean isKey(String written, PlanSettings settings) {
+    private static boolean isKey(String resolver, PlanSettings settings) {
         try {
-            var _ = KeySource.of(written, settings);
+            var _ = KeyResolverFactory.of(resolver, settings);
             return true;
         } catch (BadClauseException invalid) {
             return false;

@@ -1,8 +1,8 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.http.Response;
+import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -16,65 +16,65 @@ final class LocationFilter implements RouteFilter {
 
     private static final Pattern VERSIONED = Pattern.compile("^/v\\d+/.*");
 
-    private final String strip;
-    private final String field;
+    private final String stripMode;
+    private final String headerName;
     private final @Nullable String host;
     private final Pattern address;
     private final Pattern versionedAddress;
 
     private LocationFilter(
-            String strip,
-            String field,
+            String stripMode,
+            String headerName,
             @Nullable String host,
             Pattern address,
             Pattern versionedAddress) {
-        this.strip = strip;
-        this.field = field;
+        this.stripMode = stripMode;
+        this.headerName = headerName;
         this.host = host;
         this.address = address;
         this.versionedAddress = versionedAddress;
     }
 
     static LocationFilter of(Clause clause) throws BadClauseException {
-        Arguments args =
-                Arguments.of(
+        ClauseArguments args =
+                ClauseArguments.of(
                         clause, "stripVersion", "locationHeaderName", "hostValue", "protocols");
-        String strip = args.text("stripVersion", "AS_IN_REQUEST").toUpperCase(Locale.ROOT);
-        if (!strip.matches("NEVER_STRIP|AS_IN_REQUEST|ALWAYS_STRIP")) {
-            throw args.wrong("stripVersion", strip, "NEVER_STRIP, AS_IN_REQUEST, ALWAYS_STRIP");
+        String stripMode = args.text("stripVersion", "AS_IN_REQUEST").toUpperCase(Locale.ROOT);
+        if (!stripMode.matches("NEVER_STRIP|AS_IN_REQUEST|ALWAYS_STRIP")) {
+            throw args.invalid("stripVersion", stripMode, "NEVER_STRIP, AS_IN_REQUEST, ALWAYS_STRIP");
         }
-        String field = args.text("locationHeaderName", "Location");
+        String headerName = args.text("locationHeaderName", "Location");
         String host = args.text("hostValue");
         String before =
                 "(?<=^(?:" + args.text("protocols", "https?|ftps?") + ")://)[^:/]+(?::\\d+)?";
         args.text("protocolsRegex");
-        args.noOthers();
+        args.rejectUnknown();
         return new LocationFilter(
-                strip,
-                field,
+                stripMode,
+                headerName,
                 host,
-                Arguments.pattern(clause.name() + "'s protocols", before + "(?=/)"),
-                Arguments.pattern(clause.name() + "'s protocols", before + "(?:/v\\d+)?(?=/)"));
+                ClauseArguments.pattern(clause.name() + "'s protocols", before + "(?=/)"),
+                ClauseArguments.pattern(clause.name() + "'s protocols", before + "(?:/v\\d+)?(?=/)"));
     }
 
     @Override
-    public @Nullable Answer before(Call call) {
-        call.note(this, call.request().path());
+    public @Nullable DirectResponse before(FilterContext context) {
+        context.setTextState(this, context.request().path());
         return null;
     }
 
     @Override
-    public void after(Call call, Response response) {
-        String location = response.fields().first(field);
-        String name = host == null ? call.request().host() : host;
+    public void after(FilterContext context, GatewayResponse response) {
+        String location = response.fields().first(headerName);
+        String name = host == null ? context.request().host() : host;
         if (location != null && !name.isEmpty()) {
             boolean strips =
-                    strip.equals("ALWAYS_STRIP")
-                            || (strip.equals("AS_IN_REQUEST")
-                                    && !VERSIONED.matcher(call.noted(this)).matches());
+                    stripMode.equals("ALWAYS_STRIP")
+                            || (stripMode.equals("AS_IN_REQUEST")
+                                    && !VERSIONED.matcher(context.textState(this)).matches());
             response.fields()
                     .set(
-                            field,
+                            headerName,
                             (strips ? versionedAddress : address)
                                     .matcher(location)
                                     .replaceFirst(Matcher.quoteReplacement(name)));

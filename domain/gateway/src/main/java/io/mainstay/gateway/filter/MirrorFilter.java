@@ -1,6 +1,6 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.plan.Clause;
 
@@ -11,34 +11,34 @@ import java.util.concurrent.CompletableFuture;
 /// `Mirror=lb://orders-next, 10`: a copy of some requests goes to another service, too. Its answers are thrown away, and nobody waits for them.
 ///
 /// @param share 0 to 1
-record MirrorFilter(Url to, double share) implements RouteFilter {
+record MirrorFilter(TargetUrl target, double fraction) implements RouteFilter {
 
     /// Larger bodies are not copied.
-    private static final int MOST_BYTES = 256 << 10;
+    private static final int MAX_BODY_BYTES = 256 << 10;
 
     static MirrorFilter of(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "uri", "percent");
-        Url to = Url.of(args.needed("uri"), true);
-        if (to.scheme().equals("forward") || to.scheme().equals("no")) {
-            throw args.wrong("uri", to.toString(), "http://host:port, https://host, lb://service");
+        ClauseArguments args = ClauseArguments.of(clause, "uri", "percent");
+        TargetUrl target = TargetUrl.of(args.required("uri"), true);
+        if (target.scheme().equals("forward") || target.scheme().equals("no")) {
+            throw args.invalid("uri", target.toString(), "http://host:port, https://host, lb://service");
         }
         long percent = args.number("percent", 100, 0, 100);
-        args.noOthers();
-        return new MirrorFilter(to, percent / 100.0);
+        args.rejectUnknown();
+        return new MirrorFilter(target, percent / 100.0);
     }
 
     @Override
-    public @Nullable Answer before(Call call) {
+    public @Nullable DirectResponse before(FilterContext context) {
         // The request's lot decides among weighted routes, too: a part of it that they do not look
         // at.
-        if (call.request().lot() * 1_000_003 % 1 >= share) {
+        if (context.request().randomValue() * 1_000_003 % 1 >= fraction) {
             return null;
         }
-        CompletableFuture<byte @Nullable []> body = call.body().bytes(MOST_BYTES);
+        CompletableFuture<byte @Nullable []> body = context.body().bytes(MAX_BODY_BYTES);
         if (!body.isDone()) {
-            call.await(body);
+            context.await(body);
         } else if (body.join() != null) {
-            call.copyTo(to);
+            context.mirrorTarget(target);
         }
         return null;
     }

@@ -1,10 +1,10 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.http.Percent;
-import io.mainstay.gateway.http.Request;
-import io.mainstay.gateway.http.Statuses;
+import io.mainstay.gateway.http.PercentEncoding;
+import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HttpStatuses;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -17,12 +17,12 @@ final class PathFilters {
 
     private PathFilters() {}
 
-    private static RouteFilter path(Function<Request, String> change) {
+    private static RouteFilter pathFilter(Function<GatewayRequest, String> change) {
         return new RouteFilter() {
             @Override
-            public @Nullable Answer before(Call call) {
-                String path = change.apply(call.request());
-                call.request().path(path.startsWith("/") ? path : "/" + path);
+            public @Nullable DirectResponse before(FilterContext context) {
+                String path = change.apply(context.request());
+                context.request().path(path.startsWith("/") ? path : "/" + path);
                 return null;
             }
         };
@@ -32,63 +32,63 @@ final class PathFilters {
     static @Nullable RouteFilter of(Clause clause) throws BadClauseException {
         return switch (clause.name()) {
             case "PrefixPath" -> {
-                Arguments args = Arguments.of(clause, "prefix");
-                Template prefix = Template.of(args.needed("prefix"));
-                args.noOthers();
+                ClauseArguments args = ClauseArguments.of(clause, "prefix");
+                VariableTemplate prefix = VariableTemplate.of(args.required("prefix"));
+                args.rejectUnknown();
                 yield new RouteFilter() {
                     @Override
-                    public @Nullable Answer before(Call call) {
-                        Request request = call.request();
-                        if (call.firstPrefix()) {
-                            request.path(prefix.path(request.variables()) + request.path());
+                    public @Nullable DirectResponse before(FilterContext context) {
+                        GatewayRequest request = context.request();
+                        if (context.markPrefixed()) {
+                            request.path(prefix.toPath(request.variables()) + request.path());
                         }
                         return null;
                     }
                 };
             }
             case "StripPrefix" -> {
-                Arguments args = Arguments.of(clause, "parts");
+                ClauseArguments args = ClauseArguments.of(clause, "parts");
                 int parts = (int) args.number("parts", 1, 0, 1_000);
-                args.noOthers();
-                yield path(request -> strip(request.path(), parts));
+                args.rejectUnknown();
+                yield pathFilter(request -> strip(request.path(), parts));
             }
             case "RewritePath" -> {
-                Arguments args = Arguments.of(clause, "regexp", "replacement");
-                args.needed("regexp");
-                Replacement rewrite =
-                        Replacement.of(
+                ClauseArguments args = ClauseArguments.of(clause, "regexp", "replacement");
+                args.required("regexp");
+                RegexReplacement rewrite =
+                        RegexReplacement.of(
                                 clause.name(),
                                 Objects.requireNonNull(args.pattern("regexp")),
                                 args.text("replacement", ""));
-                args.noOthers();
-                yield path(request -> Percent.mendPath(rewrite.in(request.path())));
+                args.rejectUnknown();
+                yield pathFilter(request -> PercentEncoding.encodePath(rewrite.applyTo(request.path())));
             }
             case "SetPath" -> {
-                Arguments args = Arguments.of(clause, "template");
-                Template template = Template.of(args.needed("template"));
-                args.noOthers();
-                yield path(request -> template.path(request.variables()));
+                ClauseArguments args = ClauseArguments.of(clause, "template");
+                VariableTemplate template = VariableTemplate.of(args.required("template"));
+                args.rejectUnknown();
+                yield pathFilter(request -> template.toPath(request.variables()));
             }
             case "SetRequestUri" -> {
-                Arguments args = Arguments.of(clause, "template");
-                Template template = Template.of(args.needed("template"));
-                args.noOthers();
-                if (template.isPlain()) {
-                    Url.of(template.toString(), true);
+                ClauseArguments args = ClauseArguments.of(clause, "template");
+                VariableTemplate template = VariableTemplate.of(args.required("template"));
+                args.rejectUnknown();
+                if (template.isLiteral()) {
+                    TargetUrl.of(template.toString(), true);
                 }
                 // A host that a client's words are a part of was not named by an operator.
                 String text = template.toString();
                 int host = text.indexOf("//") + 2;
                 int slash = text.indexOf('/', host);
-                boolean named =
+                boolean operatorDefined =
                         !text.substring(host, slash < 0 ? text.length() : slash).contains("{");
-                yield url(call -> template.url(call.request().variables()), named);
+                yield targetFilter(context -> template.toUrl(context.request().variables()), operatorDefined);
             }
             case "RequestHeaderToRequestUri" -> {
-                Arguments args = Arguments.of(clause, "name");
-                String name = args.neededName("name");
-                args.noOthers();
-                yield url(call -> call.request().fields().first(name), false);
+                ClauseArguments args = ClauseArguments.of(clause, "name");
+                String name = args.requiredHeaderName("name");
+                args.rejectUnknown();
+                yield targetFilter(context -> context.request().fields().first(name), false);
             }
             case "RedirectTo" -> redirect(clause);
             default -> null;
@@ -108,18 +108,18 @@ final class PathFilters {
                 : rest.toString();
     }
 
-    private static RouteFilter url(Function<Call, @Nullable String> choice, boolean named) {
+    private static RouteFilter targetFilter(Function<FilterContext, @Nullable String> urlSource, boolean operatorDefined) {
         return new RouteFilter() {
             @Override
-            public @Nullable Answer before(Call call) {
-                String text = choice.apply(call);
+            public @Nullable DirectResponse before(FilterContext context) {
+                String text = urlSource.apply(context);
                 if (text != null) {
                     try {
-                        Url url = Url.of(text, named);
+                        TargetUrl url = TargetUrl.of(text, operatorDefined);
                         if (url.scheme().startsWith("http")) {
-                            call.target(url);
+                            context.target(url);
                         }
-                    } catch (BadClauseException notAnAddress) {
+                    } catch (BadClauseException invalidUrl) {
                         // The route leads where it led, as in Spring Cloud Gateway.
                         return null;
                     }
@@ -130,21 +130,21 @@ final class PathFilters {
     }
 
     private static RouteFilter redirect(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "status", "url", "includeRequestParams");
-        String text = args.needed("status");
-        int status = Statuses.parse(text).orElse(0);
+        ClauseArguments args = ClauseArguments.of(clause, "status", "url", "includeRequestParams");
+        String text = args.required("status");
+        int status = HttpStatuses.parse(text).orElse(0);
         if (status < 300 || status > 399) {
-            throw args.wrong("status", text, "300 to 399");
+            throw args.invalid("status", text, "300 to 399");
         }
-        String url = Percent.mendQuery(args.needed("url"));
+        String url = PercentEncoding.encodeQuery(args.required("url"));
         boolean parameters = args.flag("includeRequestParams", false);
-        args.noOthers();
+        args.rejectUnknown();
         return new RouteFilter() {
             @Override
-            public Answer before(Call call) {
-                String query = parameters ? call.request().query() : null;
-                String mark = url.indexOf('?') < 0 ? "?" : "&";
-                return Answer.of(status).with("Location", query == null ? url : url + mark + query);
+            public DirectResponse before(FilterContext context) {
+                String query = parameters ? context.request().query() : null;
+                String separator = url.indexOf('?') < 0 ? "?" : "&";
+                return DirectResponse.of(status).withHeader("Location", query == null ? url : url + separator + query);
             }
         };
     }

@@ -1,8 +1,8 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.caller.Clients;
+import io.mainstay.gateway.caller.ClientCredentialStore;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.clause.Quantities;
+import io.mainstay.gateway.clause.QuantityParser;
 import io.mainstay.gateway.plan.RoutePlan;
 
 import org.jspecify.annotations.Nullable;
@@ -19,53 +19,53 @@ public final class PlanSettings {
 
     private final SortedMap<String, String> values = new TreeMap<>();
 
-    private Clients clients = Clients.NONE;
+    private ClientCredentialStore clients = ClientCredentialStore.NONE;
 
     /// Of a whole plan, with its clients.
     public static PlanSettings of(RoutePlan plan) throws BadClauseException {
         PlanSettings settings = new PlanSettings(plan.settings());
-        settings.clients = Clients.of(plan.settings());
+        settings.clients = ClientCredentialStore.of(plan.settings());
         return settings;
     }
 
     public PlanSettings(Map<String, String> settings) {
-        settings.forEach((key, value) -> values.put(plain(key), value));
+        settings.forEach((key, value) -> values.put(normalize(key), value));
     }
 
     /// A name as it is compared.
-    public static String plain(String key) {
+    public static String normalize(String key) {
         return key.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
     }
 
     /// Those that the plan names.
-    Clients clients() {
+    ClientCredentialStore clients() {
         return clients;
     }
 
     public @Nullable String text(String key) {
-        String value = values.get(plain(key));
+        String value = values.get(normalize(key));
         return value == null || value.isBlank() ? null : value.strip();
     }
 
-    public String text(String key, String absent) {
+    public String text(String key, String defaultValue) {
         String value = text(key);
-        return value == null ? absent : value;
+        return value == null ? defaultValue : value;
     }
 
-    public boolean flag(String key, boolean absent) {
+    public boolean flag(String key, boolean defaultValue) {
         String value = text(key);
-        return value == null ? absent : value.equalsIgnoreCase("true");
+        return value == null ? defaultValue : value.equalsIgnoreCase("true");
     }
 
-    public long durationMs(String key, long absent) throws BadClauseException {
+    public long durationMs(String key, long defaultValue) throws BadClauseException {
         String value = text(key);
-        return value == null ? absent : Quantities.durationMs(key, value);
+        return value == null ? defaultValue : QuantityParser.durationMs(key, value);
     }
 
-    public double number(String key, double absent) throws BadClauseException {
+    public double number(String key, double defaultValue) throws BadClauseException {
         String value = text(key);
         try {
-            return value == null ? absent : Double.parseDouble(value);
+            return value == null ? defaultValue : Double.parseDouble(value);
         } catch (NumberFormatException notANumber) {
             throw new BadClauseException(key + " is '" + value + "', allowed: a number");
         }
@@ -73,12 +73,12 @@ public final class PlanSettings {
 
     /// One value with commas, or many as `key[0]`, `key[1]`.
     public List<String> texts(String key) {
-        String plain = plain(key);
+        String normalized = normalize(key);
         List<String> texts = new ArrayList<>();
-        values.subMap(plain, plain + "\uffff")
+        values.subMap(normalized, normalized + "\uffff")
                 .forEach(
                         (name, value) -> {
-                            if (name.equals(plain) || name.startsWith(plain + "[")) {
+                            if (name.equals(normalized) || name.startsWith(normalized + "[")) {
                                 for (String part : value.split(",")) {
                                     if (!part.isBlank()) {
                                         texts.add(part.strip());
@@ -90,18 +90,18 @@ public final class PlanSettings {
     }
 
     /// Those whose names begin so, by the rest of their names.
-    public PlanSettings below(String prefix) {
-        String plain = plain(prefix) + ".";
-        Map<String, String> below = new TreeMap<>();
-        values.subMap(plain, plain + "\uffff")
-                .forEach((name, value) -> below.put(name.substring(plain.length()), value));
-        return new PlanSettings(below);
+    public PlanSettings withPrefix(String prefix) {
+        String normalized = normalize(prefix) + ".";
+        Map<String, String> matching = new TreeMap<>();
+        values.subMap(normalized, normalized + "\uffff")
+                .forEach((name, value) -> matching.put(name.substring(normalized.length()), value));
+        return new PlanSettings(matching);
     }
 
     /// Whether there are some whose names begin so.
-    boolean hasBelow(String prefix) {
-        String plain = plain(prefix) + ".";
-        return !values.subMap(plain, plain + "\uffff").isEmpty();
+    boolean hasPrefix(String prefix) {
+        String normalized = normalize(prefix) + ".";
+        return !values.subMap(normalized, normalized + "\uffff").isEmpty();
     }
 
     public boolean isEmpty() {

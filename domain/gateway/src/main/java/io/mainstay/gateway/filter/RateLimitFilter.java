@@ -1,9 +1,9 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.http.Request;
-import io.mainstay.gateway.http.Statuses;
+import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HttpStatuses;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -15,58 +15,58 @@ import java.util.function.Function;
 /// `RequestRateLimiter`: a token bucket for each route and caller. Spring Cloud Gateway's arguments for Redis are taken, and Redis is not needed.
 final class RateLimitFilter implements RouteFilter {
 
-    private final Function<Request, @Nullable String> key;
+    private final Function<GatewayRequest, @Nullable String> key;
     private final boolean byPrincipal;
     private final long rate;
     private final long burst;
     private final long tokens;
     private final int status;
-    private final boolean deniesNobody;
-    private final int nobodysStatus;
-    private final boolean shows;
+    private final boolean denyEmptyKey;
+    private final int emptyKeyStatus;
+    private final boolean includeHeaders;
 
     /// Whether all nodes of the cluster count together.
     private final boolean shared;
 
-    private final String whenAway;
+    private final String whenUnavailable;
 
-    private RateLimitFilter(Arguments args, PlanSettings settings) throws BadClauseException {
-        String usual = "filter.request-rate-limiter.";
+    private RateLimitFilter(ClauseArguments args, PlanSettings settings) throws BadClauseException {
+        String settingsPrefix = "filter.request-rate-limiter.";
         String resolver = args.text("keyResolver");
-        this.byPrincipal = resolver == null || KeySource.isPrincipal(resolver, settings);
-        if (byPrincipal && TokenFilter.of(settings) == null && !settings.hasBelow("clients")) {
+        this.byPrincipal = resolver == null || KeyResolverFactory.isPrincipal(resolver, settings);
+        if (byPrincipal && TokenFilter.of(settings) == null && !settings.hasPrefix("clients")) {
             throw new BadClauseException(
                     "RequestRateLimiter counts by user where no key-resolver says otherwise, and neither a token nor a client of the routes says who that is. Give it a key-resolver, "
-                            + KeySource.ALLOWED);
+                            + KeyResolverFactory.ALLOWED);
         }
-        this.key = resolver == null || byPrincipal ? _ -> null : KeySource.of(resolver, settings);
+        this.key = resolver == null || byPrincipal ? _ -> null : KeyResolverFactory.of(resolver, settings);
         String limiter = args.text("rateLimiter");
         if (limiter != null && !limiter.toLowerCase(Locale.ROOT).contains("redis")) {
-            throw args.wrong(
+            throw args.invalid(
                     "rateLimiter",
                     limiter,
                     "redis-rate-limiter.replenishRate and the like; a bean of your own is code");
         }
         String redis = "redis-rate-limiter.";
-        long most = 1_000_000_000;
+        long max = 1_000_000_000;
         this.rate =
                 args.number(
                         redis + "replenishRate",
                         setting(settings, redis + "replenish-rate", 0),
                         0,
-                        most);
+                        max);
         this.burst =
                 args.number(
                         redis + "burstCapacity",
                         setting(settings, redis + "burst-capacity", Math.max(1, rate)),
                         0,
-                        most);
+                        max);
         this.tokens =
                 args.number(
                         redis + "requestedTokens",
                         setting(settings, redis + "requested-tokens", 1),
                         1,
-                        most);
+                        max);
         args.text(redis + "includeHeaders");
         if (rate < 1) {
             throw new BadClauseException(
@@ -78,26 +78,26 @@ final class RateLimitFilter implements RouteFilter {
                             .formatted(burst, rate));
         }
         this.status = status(args, "statusCode", "429");
-        this.deniesNobody =
-                args.flag("denyEmptyKey", settings.flag(usual + "deny-empty-key", true));
-        this.nobodysStatus =
+        this.denyEmptyKey =
+                args.flag("denyEmptyKey", settings.flag(settingsPrefix + "deny-empty-key", true));
+        this.emptyKeyStatus =
                 status(
                         args,
                         "emptyKeyStatus",
-                        settings.text(usual + "empty-key-status-code", "403"));
+                        settings.text(settingsPrefix + "empty-key-status-code", "403"));
         args.flag("throwOnLimit", false);
         this.shared = args.flag("shared", false);
-        this.whenAway = args.text("whenAway", "local").toLowerCase(Locale.ROOT);
-        if (!List.of("local", "allow", "deny").contains(whenAway)) {
-            throw args.wrong("whenAway", whenAway, "local, allow, deny");
+        this.whenUnavailable = args.text("whenAway", "local").toLowerCase(Locale.ROOT);
+        if (!List.of("local", "allow", "deny").contains(whenUnavailable)) {
+            throw args.invalid("whenAway", whenUnavailable, "local, allow, deny");
         }
-        this.shows = settings.flag(redis + "include-headers", true);
-        args.noOthers();
+        this.includeHeaders = settings.flag(redis + "include-headers", true);
+        args.rejectUnknown();
     }
 
     static RateLimitFilter of(Clause clause, PlanSettings settings) throws BadClauseException {
         return new RateLimitFilter(
-                Arguments.of(
+                ClauseArguments.of(
                         clause,
                         "redis-rate-limiter.replenishRate",
                         "redis-rate-limiter.burstCapacity",
@@ -105,84 +105,84 @@ final class RateLimitFilter implements RouteFilter {
                 settings);
     }
 
-    private static long setting(PlanSettings settings, String key, long absent)
+    private static long setting(PlanSettings settings, String key, long defaultValue)
             throws BadClauseException {
-        return (long) settings.number(key, absent);
+        return (long) settings.number(key, defaultValue);
     }
 
-    private static int status(Arguments args, String name, String absent)
+    private static int status(ClauseArguments args, String name, String defaultValue)
             throws BadClauseException {
-        String text = args.text(name, absent);
-        int status = Statuses.parse(text).orElse(0);
+        String text = args.text(name, defaultValue);
+        int status = HttpStatuses.parse(text).orElse(0);
         if (status < 200) {
-            throw args.wrong(name, text, "200 to 599, or a name as TOO_MANY_REQUESTS");
+            throw args.invalid(name, text, "200 to 599, or a name as TOO_MANY_REQUESTS");
         }
         return status;
     }
 
     @Override
-    public @Nullable Answer before(Call call) {
-        String caller = byPrincipal ? call.caller().name() : key.apply(call.request());
+    public @Nullable DirectResponse before(FilterContext context) {
+        String caller = byPrincipal ? context.caller().name() : key.apply(context.request());
         if (caller == null || caller.isEmpty()) {
-            return deniesNobody
-                    ? Answer.told(
-                            nobodysStatus,
+            return denyEmptyKey
+                    ? DirectResponse.error(
+                            emptyKeyStatus,
                             "caller-unknown",
                             "the request does not say who sends it, and this route limits by that",
-                            call.routeId())
+                            context.routeId())
                     : null;
         }
-        String bucket = call.routeId() + '\n' + caller;
-        if (!call.isFirstLimiter(this)) {
+        String bucket = context.routeId() + '\n' + caller;
+        if (!context.isFirstLimiter(this)) {
             bucket += "\n" + rate + "/" + burst + "/" + tokens;
         }
         if (shared) {
-            Leases leases = call.means().leases();
-            Leases.Lease lease = leases.of(bucket);
+            TokenLeaseCache leases = context.services().leases();
+            TokenLeaseCache.Lease lease = leases.leaseFor(bucket);
             switch (leases.take(lease, bucket, rate, burst, tokens)) {
                 case TAKEN -> {
                     return null;
                 }
-                case WAITS -> {
-                    call.await(lease.asked());
+                case PENDING -> {
+                    context.await(lease.pendingRequest());
                     return null;
                 }
                 case EMPTY -> {
-                    return tooMany(call, 1);
+                    return tooManyRequests(context, 1);
                 }
-                case AWAY -> {
-                    if (!whenAway.equals("local")) {
-                        return whenAway.equals("allow") ? null : tooMany(call, 1);
+                case UNAVAILABLE -> {
+                    if (!whenUnavailable.equals("local")) {
+                        return whenUnavailable.equals("allow") ? null : tooManyRequests(context, 1);
                     }
                 }
             }
         }
-        Limits.Verdict verdict = call.means().limits().take(bucket, rate, burst, tokens);
-        if (shows) {
-            call.extras().add("X-RateLimit-Remaining", Long.toString(verdict.left()));
-            call.extras().add("X-RateLimit-Replenish-Rate", Long.toString(rate));
-            call.extras().add("X-RateLimit-Burst-Capacity", Long.toString(burst));
-            call.extras().add("X-RateLimit-Requested-Tokens", Long.toString(tokens));
-            RateFields.tell(
-                    call.extras(),
+        LocalRateLimiter.Decision decision = context.services().rateLimiter().takeTokens(bucket, rate, burst, tokens);
+        if (includeHeaders) {
+            context.extraResponseHeaders().add("X-RateLimit-Remaining", Long.toString(decision.remaining()));
+            context.extraResponseHeaders().add("X-RateLimit-Replenish-Rate", Long.toString(rate));
+            context.extraResponseHeaders().add("X-RateLimit-Burst-Capacity", Long.toString(burst));
+            context.extraResponseHeaders().add("X-RateLimit-Requested-Tokens", Long.toString(tokens));
+            RateLimitHeaders.add(
+                    context.extraResponseHeaders(),
                     burst / tokens,
                     burst / rate,
-                    verdict.left() / tokens,
-                    (verdict.waitMs() + 999) / 1_000);
+                    decision.remaining() / tokens,
+                    (decision.waitMs() + 999) / 1_000);
         }
-        if (verdict.allowed()) {
+        if (decision.allowed()) {
             return null;
         }
-        return tooMany(call, (verdict.waitMs() + 999) / 1_000);
+        return tooManyRequests(context, (decision.waitMs() + 999) / 1_000);
     }
 
-    private Answer tooMany(Call call, long seconds) {
-        return Answer.told(
+    private DirectResponse tooManyRequests(FilterContext context, long seconds) {
+        return DirectResponse.error(
                         status,
                         "rate-limit",
                         "more than %d requests a second by one caller, after %d at once"
                                 .formatted(rate, burst),
-                        call.routeId())
-                .with("Retry-After", Long.toString(seconds));
+                        context.routeId())
+                .withHeader("Retry-After", Long.toString(seconds));
     }
 }

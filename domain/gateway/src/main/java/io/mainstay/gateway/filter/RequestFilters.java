@@ -1,10 +1,10 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.http.Fields;
-import io.mainstay.gateway.http.Percent;
-import io.mainstay.gateway.http.Request;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.PercentEncoding;
+import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -19,39 +19,39 @@ import java.util.function.Consumer;
 /// Filters that change fields and parameters of a request, or refuse it for its size.
 final class RequestFilters {
 
-    private static final long MOST_BYTES = 5_000_000;
-    private static final long MOST_FIELD_BYTES = 16_000;
+    private static final long DEFAULT_MAX_BODY_BYTES = 5_000_000;
+    private static final long DEFAULT_MAX_HEADER_BYTES = 16_000;
 
     private RequestFilters() {}
 
     /// A filter that changes the request and never ends it.
-    private static RouteFilter change(Consumer<Call> change) {
+    private static RouteFilter mutating(Consumer<FilterContext> change) {
         return new RouteFilter() {
             @Override
-            public @Nullable Answer before(Call call) {
-                change.accept(call);
+            public @Nullable DirectResponse before(FilterContext context) {
+                change.accept(context);
                 return null;
             }
         };
     }
 
-    private static RouteFilter rewrite(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "name", "regexp", "replacement");
-        String name = args.neededName("name");
-        args.needed("regexp");
-        Replacement rewrite =
-                Replacement.of(
+    private static RouteFilter rewriteHeader(Clause clause) throws BadClauseException {
+        ClauseArguments args = ClauseArguments.of(clause, "name", "regexp", "replacement");
+        String name = args.requiredHeaderName("name");
+        args.required("regexp");
+        RegexReplacement rewrite =
+                RegexReplacement.of(
                         clause.name(),
                         Objects.requireNonNull(args.pattern("regexp")),
                         args.text("replacement", ""));
-        args.noOthers();
-        return change(
-                call -> {
-                    Fields fields = call.request().fields();
+        args.rejectUnknown();
+        return mutating(
+                context -> {
+                    HeaderFields fields = context.request().fields();
                     List<String> values = fields.all(name);
                     if (!values.isEmpty()) {
                         fields.remove(name);
-                        values.forEach(value -> fields.add(name, rewrite.in(value)));
+                        values.forEach(value -> fields.add(name, rewrite.applyTo(value)));
                     }
                 });
     }
@@ -60,89 +60,89 @@ final class RequestFilters {
     static @Nullable RouteFilter of(Clause clause) throws BadClauseException {
         return switch (clause.name()) {
             case "AddRequestHeader" ->
-                    valued(clause, (fields, name, value) -> fields.add(name, value));
+                    headerValueFilter(clause, (fields, name, value) -> fields.add(name, value));
             case "SetRequestHeader" ->
-                    valued(clause, (fields, name, value) -> fields.set(name, value));
+                    headerValueFilter(clause, (fields, name, value) -> fields.set(name, value));
             case "AddRequestHeadersIfNotPresent" -> addIfAbsent(clause);
-            case "MapRequestHeader" -> map(clause);
-            case "RewriteRequestHeader" -> rewrite(clause);
+            case "MapRequestHeader" -> mapHeader(clause);
+            case "RewriteRequestHeader" -> rewriteHeader(clause);
             case "RemoveRequestHeader" -> {
-                Arguments args = Arguments.of(clause, "name");
-                String name = args.neededName("name");
-                args.noOthers();
-                yield change(call -> call.request().fields().remove(name));
+                ClauseArguments args = ClauseArguments.of(clause, "name");
+                String name = args.requiredHeaderName("name");
+                args.rejectUnknown();
+                yield mutating(context -> context.request().fields().remove(name));
             }
             case "SetRequestHostHeader" -> {
-                Arguments args = Arguments.of(clause, "host");
-                Template host = Template.of(args.needed("host"));
-                args.noOthers();
-                yield change(
-                        call -> {
-                            Request request = call.request();
-                            request.host(host.value(request.variables()));
-                            call.preserveHost();
+                ClauseArguments args = ClauseArguments.of(clause, "host");
+                VariableTemplate host = VariableTemplate.of(args.required("host"));
+                args.rejectUnknown();
+                yield mutating(
+                        context -> {
+                            GatewayRequest request = context.request();
+                            request.host(host.toHeaderValue(request.variables()));
+                            context.preserveHost();
                         });
             }
             case "PreserveHostHeader" -> {
-                Arguments.of(clause).noOthers();
-                yield change(Call::preserveHost);
+                ClauseArguments.of(clause).rejectUnknown();
+                yield mutating(FilterContext::preserveHost);
             }
             case "AddRequestParameter" -> addParameter(clause);
             case "RemoveRequestParameter" -> {
-                Arguments args = Arguments.of(clause, "name");
-                String name = args.needed("name");
-                args.noOthers();
-                yield change(
-                        call -> call.request().query(call.request().parameters().without(name)));
+                ClauseArguments args = ClauseArguments.of(clause, "name");
+                String name = args.required("name");
+                args.rejectUnknown();
+                yield mutating(
+                        context -> context.request().query(context.request().parameters().without(name)));
             }
             case "RewriteRequestParameter" -> rewriteParameter(clause);
             case "RequestSize" -> {
-                Arguments args = Arguments.of(clause, "maxSize");
-                long most = args.bytes("maxSize", MOST_BYTES);
-                args.noOthers();
-                if (most <= 0) {
+                ClauseArguments args = ClauseArguments.of(clause, "maxSize");
+                long max = args.bytes("maxSize", DEFAULT_MAX_BODY_BYTES);
+                args.rejectUnknown();
+                if (max <= 0) {
                     throw new BadClauseException("RequestSize's maxSize must be above 0");
                 }
-                yield new RequestSize(most);
+                yield new RequestSize(max);
             }
-            case "RequestHeaderSize" -> fieldSize(clause);
-            case "FallbackHeaders" -> fallback(clause);
+            case "RequestHeaderSize" -> headerSize(clause);
+            case "FallbackHeaders" -> fallbackHeaders(clause);
             default -> null;
         };
     }
 
-    private interface Change {
-        void apply(Fields fields, String name, String value);
+    private interface HeaderOperation {
+        void apply(HeaderFields fields, String name, String value);
     }
 
-    private static RouteFilter valued(Clause clause, Change change) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "name", "value");
-        String name = args.neededName("name");
-        Template value = Template.of(args.needed("value"));
-        args.noOthers();
-        return change(
-                call ->
+    private static RouteFilter headerValueFilter(Clause clause, HeaderOperation change) throws BadClauseException {
+        ClauseArguments args = ClauseArguments.of(clause, "name", "value");
+        String name = args.requiredHeaderName("name");
+        VariableTemplate value = VariableTemplate.of(args.required("value"));
+        args.rejectUnknown();
+        return mutating(
+                context ->
                         change.apply(
-                                call.request().fields(),
+                                context.request().fields(),
                                 name,
-                                value.value(call.request().variables())));
+                                value.toHeaderValue(context.request().variables())));
     }
 
     private static RouteFilter addIfAbsent(Clause clause) throws BadClauseException {
-        Map<String, List<Template>> values = new LinkedHashMap<>();
-        for (String pair : Arguments.list(clause)) {
+        Map<String, List<VariableTemplate>> values = new LinkedHashMap<>();
+        for (String pair : ClauseArguments.list(clause)) {
             int colon = pair.indexOf(':');
             String name = colon < 0 ? "" : pair.substring(0, colon).strip();
-            if (!Fields.isName(name)) {
+            if (!HeaderFields.isValidName(name)) {
                 throw new BadClauseException(
                         clause.name() + " has '" + pair + "', allowed: Name:value, Other:value");
             }
             values.computeIfAbsent(name, _ -> new ArrayList<>())
-                    .add(Template.of(pair.substring(colon + 1).strip()));
+                    .add(VariableTemplate.of(pair.substring(colon + 1).strip()));
         }
-        return change(
-                call -> {
-                    Fields fields = call.request().fields();
+        return mutating(
+                context -> {
+                    HeaderFields fields = context.request().fields();
                     values.forEach(
                             (name, all) -> {
                                 if (fields.all(name).stream().allMatch(String::isBlank)) {
@@ -150,49 +150,49 @@ final class RequestFilters {
                                             value ->
                                                     fields.add(
                                                             name,
-                                                            value.value(
-                                                                    call.request().variables())));
+                                                            value.toHeaderValue(
+                                                                    context.request().variables())));
                                 }
                             });
                 });
     }
 
-    private static RouteFilter map(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "fromHeader", "toHeader");
-        String from = args.neededName("fromHeader");
-        String to = args.neededName("toHeader");
-        args.noOthers();
-        return change(
-                call -> {
-                    Fields fields = call.request().fields();
+    private static RouteFilter mapHeader(Clause clause) throws BadClauseException {
+        ClauseArguments args = ClauseArguments.of(clause, "fromHeader", "toHeader");
+        String from = args.requiredHeaderName("fromHeader");
+        String to = args.requiredHeaderName("toHeader");
+        args.rejectUnknown();
+        return mutating(
+                context -> {
+                    HeaderFields fields = context.request().fields();
                     fields.all(from).forEach(value -> fields.add(to, value));
                 });
     }
 
     private static RouteFilter addParameter(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "name", "value");
-        String name = args.needed("name");
-        Template value = Template.of(args.needed("value"));
-        args.noOthers();
-        return change(
-                call -> {
-                    Request request = call.request();
-                    String added = Percent.mendQuery(name + "=" + value.value(request.variables()));
+        ClauseArguments args = ClauseArguments.of(clause, "name", "value");
+        String name = args.required("name");
+        VariableTemplate value = VariableTemplate.of(args.required("value"));
+        args.rejectUnknown();
+        return mutating(
+                context -> {
+                    GatewayRequest request = context.request();
+                    String added = PercentEncoding.encodeQuery(name + "=" + value.toHeaderValue(request.variables()));
                     String query = request.query();
-                    String and = query == null || query.isEmpty() || query.endsWith("&") ? "" : "&";
-                    request.query((query == null ? "" : query) + and + added);
+                    String separator = query == null || query.isEmpty() || query.endsWith("&") ? "" : "&";
+                    request.query((query == null ? "" : query) + separator + added);
                 });
     }
 
     private static RouteFilter rewriteParameter(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "name", "replacement");
-        String name = args.needed("name");
-        String replacement = args.needed("replacement");
-        args.noOthers();
-        String added = Percent.encode(name) + "=" + Percent.encode(replacement);
-        return change(
-                call -> {
-                    Request request = call.request();
+        ClauseArguments args = ClauseArguments.of(clause, "name", "replacement");
+        String name = args.required("name");
+        String replacement = args.required("replacement");
+        args.rejectUnknown();
+        String added = PercentEncoding.encode(name) + "=" + PercentEncoding.encode(replacement);
+        return mutating(
+                context -> {
+                    GatewayRequest request = context.request();
                     if (request.parameters().has(name)) {
                         String rest = request.parameters().without(name);
                         request.query(rest == null ? added : rest + "&" + added);
@@ -200,45 +200,45 @@ final class RequestFilters {
                 });
     }
 
-    private static RouteFilter fieldSize(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "maxSize");
-        long most = args.bytes("maxSize", MOST_FIELD_BYTES);
+    private static RouteFilter headerSize(Clause clause) throws BadClauseException {
+        ClauseArguments args = ClauseArguments.of(clause, "maxSize");
+        long max = args.bytes("maxSize", DEFAULT_MAX_HEADER_BYTES);
         String errorName = args.text("errorHeaderName", "errorMessage");
-        args.noOthers();
+        args.rejectUnknown();
         return new RouteFilter() {
             @Override
-            public @Nullable Answer before(Call call) {
+            public @Nullable DirectResponse before(FilterContext context) {
                 Map<String, Integer> sizes = new LinkedHashMap<>();
-                call.request()
+                context.request()
                         .fields()
-                        .each(
+                        .forEach(
                                 (name, value) ->
                                         sizes.merge(
                                                 name,
                                                 name.length() + value.length(),
                                                 (old, _) -> old + value.length()));
-                StringBuilder large = new StringBuilder();
+                StringBuilder oversized = new StringBuilder();
                 sizes.forEach(
                         (name, size) -> {
-                            if (size > most) {
-                                large.append(
+                            if (size > max) {
+                                oversized.append(
                                         " Request Header/s size for '%s' is %dB."
                                                 .formatted(name, size));
                             }
                         });
-                return large.isEmpty()
+                return oversized.isEmpty()
                         ? null
-                        : Answer.of(431)
-                                .with(
+                        : DirectResponse.of(431)
+                                .withHeader(
                                         errorName,
                                         "Request Header/s size is larger than permissible limit (%dB).%s"
-                                                .formatted(most, large));
+                                                .formatted(max, oversized));
             }
         };
     }
 
-    private static RouteFilter fallback(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "name");
+    private static RouteFilter fallbackHeaders(Clause clause) throws BadClauseException {
+        ClauseArguments args = ClauseArguments.of(clause, "name");
         args.text("name");
         String type = args.text("executionExceptionTypeHeaderName", "Execution-Exception-Type");
         String message =
@@ -247,15 +247,15 @@ final class RequestFilters {
                 args.text("rootCauseExceptionTypeHeaderName", "Root-Cause-Exception-Type");
         String causeMessage =
                 args.text("rootCauseExceptionMessageHeaderName", "Root-Cause-Exception-Message");
-        args.noOthers();
-        return change(
-                call -> {
-                    String why = call.failure();
-                    if (why != null) {
-                        int colon = why.indexOf(": ");
-                        String code = colon < 0 ? why : why.substring(0, colon);
-                        String text = colon < 0 ? "" : why.substring(colon + 2);
-                        Fields fields = call.request().fields();
+        args.rejectUnknown();
+        return mutating(
+                context -> {
+                    String failure = context.failure();
+                    if (failure != null) {
+                        int colon = failure.indexOf(": ");
+                        String code = colon < 0 ? failure : failure.substring(0, colon);
+                        String text = colon < 0 ? "" : failure.substring(colon + 2);
+                        HeaderFields fields = context.request().fields();
                         fields.add(type, code);
                         fields.add(message, text);
                         fields.add(causeType, code);

@@ -7,24 +7,24 @@ import java.util.Locale;
 /// Refuses requests whose body is larger. One whose length is not known in advance is counted while it comes.
 ///
 /// @param mostBytes of the body
-public record RequestSize(long mostBytes) implements RouteFilter {
+public record RequestSize(long maxBytes) implements RouteFilter {
 
     @Override
-    public @Nullable Answer before(Call call) {
-        String length = call.request().fields().first("content-length");
+    public @Nullable DirectResponse before(FilterContext context) {
+        String length = context.request().fields().first("content-length");
         long bytes = length == null ? 0 : Long.parseLong(length);
-        return bytes > mostBytes ? tooLarge(bytes) : null;
+        return bytes > maxBytes ? tooLarge(bytes) : null;
     }
 
-    public Answer tooLarge(long bytes) {
-        return Answer.of(413)
-                .with(
+    public DirectResponse tooLarge(long bytes) {
+        return DirectResponse.of(413)
+                .withHeader(
                         "errorMessage",
                         "Request size is larger than permissible limit. Request size is %s where permissible limit is %s"
-                                .formatted(readable(bytes), readable(mostBytes)));
+                                .formatted(formatBytes(bytes), formatBytes(maxBytes)));
     }
 
-    private static String readable(long bytes) {
+    private static String formatBytes(long bytes) {
         if (bytes < 1_000) {
             return bytes + " B";
         }

@@ -1,10 +1,10 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.http.Fields;
-import io.mainstay.gateway.http.Response;
-import io.mainstay.gateway.http.Statuses;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HttpStatuses;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -19,11 +19,11 @@ final class ResponseFilters {
 
     private ResponseFilters() {}
 
-    private static RouteFilter change(BiConsumer<Call, Response> change) {
+    private static RouteFilter mutating(BiConsumer<FilterContext, GatewayResponse> change) {
         return new RouteFilter() {
             @Override
-            public void after(Call call, Response response) {
-                change.accept(call, response);
+            public void after(FilterContext context, GatewayResponse response) {
+                change.accept(context, response);
             }
         };
     }
@@ -36,20 +36,20 @@ final class ResponseFilters {
         return switch (clause.name()) {
             case "AddResponseHeader" -> add(clause);
             case "SetResponseHeader" -> {
-                Arguments args = Arguments.of(clause, "name", "value");
-                String name = args.neededName("name");
-                Template value = Template.of(args.needed("value"));
-                args.noOthers();
-                yield change(
-                        (call, response) ->
+                ClauseArguments args = ClauseArguments.of(clause, "name", "value");
+                String name = args.requiredHeaderName("name");
+                VariableTemplate value = VariableTemplate.of(args.required("value"));
+                args.rejectUnknown();
+                yield mutating(
+                        (context, response) ->
                                 response.fields()
-                                        .set(name, value.value(call.request().variables())));
+                                        .set(name, value.toHeaderValue(context.request().variables())));
             }
             case "RemoveResponseHeader" -> {
-                Arguments args = Arguments.of(clause, "name");
-                String name = args.neededName("name");
-                args.noOthers();
-                yield change((_, response) -> response.fields().remove(name));
+                ClauseArguments args = ClauseArguments.of(clause, "name");
+                String name = args.requiredHeaderName("name");
+                args.rejectUnknown();
+                yield mutating((_, response) -> response.fields().remove(name));
             }
             case "DedupeResponseHeader" -> dedupe(clause);
             case "RewriteResponseHeader" -> rewrite(clause);
@@ -61,29 +61,29 @@ final class ResponseFilters {
     }
 
     private static RouteFilter add(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "name", "value", "override");
-        String name = args.neededName("name");
-        Template value = Template.of(args.needed("value"));
+        ClauseArguments args = ClauseArguments.of(clause, "name", "value", "override");
+        String name = args.requiredHeaderName("name");
+        VariableTemplate value = VariableTemplate.of(args.required("value"));
         boolean always = args.flag("override", true);
-        args.noOthers();
-        return change(
-                (call, response) -> {
-                    Fields fields = response.fields();
+        args.rejectUnknown();
+        return mutating(
+                (context, response) -> {
+                    HeaderFields fields = response.fields();
                     if (always || fields.all(name).stream().allMatch(String::isBlank)) {
-                        fields.add(name, value.value(call.request().variables()));
+                        fields.add(name, value.toHeaderValue(context.request().variables()));
                     }
                 });
     }
 
     private static RouteFilter dedupe(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "name", "strategy");
-        List<String> names = List.of(args.needed("name").split("\\s+"));
+        ClauseArguments args = ClauseArguments.of(clause, "name", "strategy");
+        List<String> names = List.of(args.required("name").split("\\s+"));
         String strategy = args.text("strategy", "RETAIN_FIRST").toUpperCase(java.util.Locale.ROOT);
         if (!strategy.matches("RETAIN_(FIRST|LAST|UNIQUE)")) {
-            throw args.wrong("strategy", strategy, "RETAIN_FIRST, RETAIN_LAST, RETAIN_UNIQUE");
+            throw args.invalid("strategy", strategy, "RETAIN_FIRST, RETAIN_LAST, RETAIN_UNIQUE");
         }
-        args.noOthers();
-        return change(
+        args.rejectUnknown();
+        return mutating(
                 (_, response) -> {
                     for (String name : names) {
                         List<String> values = response.fields().all(name);
@@ -105,36 +105,36 @@ final class ResponseFilters {
     }
 
     private static RouteFilter rewrite(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "name", "regexp", "replacement");
-        String name = args.neededName("name");
-        args.needed("regexp");
-        Replacement rewrite =
-                Replacement.of(
+        ClauseArguments args = ClauseArguments.of(clause, "name", "regexp", "replacement");
+        String name = args.requiredHeaderName("name");
+        args.required("regexp");
+        RegexReplacement rewrite =
+                RegexReplacement.of(
                         clause.name(),
                         Objects.requireNonNull(args.pattern("regexp")),
                         args.text("replacement", ""));
-        args.noOthers();
-        return change(
+        args.rejectUnknown();
+        return mutating(
                 (_, response) -> {
                     List<String> values = response.fields().all(name);
                     if (!values.isEmpty()) {
                         response.fields().remove(name);
-                        values.forEach(value -> response.fields().add(name, rewrite.in(value)));
+                        values.forEach(value -> response.fields().add(name, rewrite.applyTo(value)));
                     }
                 });
     }
 
     private static RouteFilter setStatus(Clause clause, PlanSettings settings)
             throws BadClauseException {
-        Arguments args = Arguments.of(clause, "status");
-        String text = args.needed("status");
-        int status = Statuses.parse(text).orElse(0);
+        ClauseArguments args = ClauseArguments.of(clause, "status");
+        String text = args.required("status");
+        int status = HttpStatuses.parse(text).orElse(0);
         if (status < 200) {
-            throw args.wrong("status", text, "200 to 599, or a name as NOT_FOUND");
+            throw args.invalid("status", text, "200 to 599, or a name as NOT_FOUND");
         }
-        args.noOthers();
+        args.rejectUnknown();
         String original = settings.text("set-status.original-status-header-name", "");
-        return change(
+        return mutating(
                 (_, response) -> {
                     if (!original.isEmpty()) {
                         response.fields().set(original, "[" + response.status() + "]");

@@ -1,8 +1,8 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.http.Statuses;
+import io.mainstay.gateway.http.HttpStatuses;
 import io.mainstay.gateway.plan.Clause;
 
 import java.util.ArrayList;
@@ -34,8 +34,8 @@ public record RetryFilter(
         implements RouteFilter {
 
     static RetryFilter of(Clause clause) throws BadClauseException {
-        Arguments args =
-                Arguments.of(
+        ClauseArguments args =
+                ClauseArguments.of(
                         clause,
                         "retries",
                         "statuses",
@@ -49,18 +49,18 @@ public record RetryFilter(
         int retries = (int) args.number("retries", 3, 1, 100);
         Set<Integer> statuses = new HashSet<>();
         for (String status : args.texts("statuses")) {
-            int code = Statuses.parse(status).orElse(0);
+            int code = HttpStatuses.parse(status).orElse(0);
             if (code == 0) {
-                throw args.wrong("statuses", status, "numbers or names as BAD_GATEWAY");
+                throw args.invalid("statuses", status, "numbers or names as BAD_GATEWAY");
             }
             statuses.add(code);
         }
         Set<String> methods = new HashSet<>();
         args.texts("methods").forEach(method -> methods.add(method.toUpperCase(Locale.ROOT)));
         List<String> exceptions = args.texts("exceptions");
-        boolean backs =
+        boolean hasBackoff =
                 args.text("backoff.firstBackoff") != null || args.text("backoff.factor") != null;
-        long first = args.durationMs("backoff.firstBackoff", backs ? 5 : 0);
+        long first = args.durationMs("backoff.firstBackoff", hasBackoff ? 5 : 0);
         RetryFilter retry =
                 new RetryFilter(
                         retries,
@@ -87,11 +87,11 @@ public record RetryFilter(
                                 : args.ratio("jitter.randomFactor", 0.5));
         args.text("backoff.basedOnPreviousValue");
         args.durationMs("timeout", 0);
-        args.noOthers();
+        args.rejectUnknown();
         return retry;
     }
 
-    private static Set<Integer> series(Arguments args) throws BadClauseException {
+    private static Set<Integer> series(ClauseArguments args) throws BadClauseException {
         List<String> names =
                 List.of(
                         "INFORMATIONAL",
@@ -103,7 +103,7 @@ public record RetryFilter(
         for (String name : args.texts("series")) {
             int index = names.indexOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
             if (index < 0) {
-                throw args.wrong("series", name, String.join(", ", names));
+                throw args.invalid("series", name, String.join(", ", names));
             }
             series.add(index + 1);
         }
@@ -113,18 +113,18 @@ public record RetryFilter(
                 : Set.copyOf(new ArrayList<>(series));
     }
 
-    public boolean repeats(String method) {
+    public boolean isRetryable(String method) {
         return methods.contains(method);
     }
 
-    public boolean repeats(int status) {
+    public boolean isRetryable(int status) {
         return statuses.contains(status) || series.contains(status / 100);
     }
 
     /// Whether an attempt that got no response is repeated.
     ///
     /// @param sent whether the service may have received the request
-    public boolean repeatsAfterFailure(boolean sent) {
+    public boolean isRetryableFailure(boolean sent) {
         return onFailure && !(sent && connectOnly);
     }
 
@@ -132,11 +132,11 @@ public record RetryFilter(
     ///
     /// @param retry 1 for the first
     /// @param random 0 to 1
-    public long pauseMs(int retry, double random) {
+    public long backoffMs(int retry, double random) {
         if (firstBackoffMs == 0) {
             return 0;
         }
-        double pause = Math.min(maxBackoffMs, firstBackoffMs * Math.pow(factor, retry - 1));
-        return (long) (pause * (1 + jitter * (random * 2 - 1)));
+        double backoff = Math.min(maxBackoffMs, firstBackoffMs * Math.pow(factor, retry - 1));
+        return (long) (backoff * (1 + jitter * (random * 2 - 1)));
     }
 }

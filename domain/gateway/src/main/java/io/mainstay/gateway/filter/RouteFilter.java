@@ -1,6 +1,6 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.http.Response;
+import io.mainstay.gateway.http.GatewayResponse;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +10,10 @@ public interface RouteFilter {
     /// Changes the request on its way to the service.
     ///
     /// @return what ends it here; `null`: it goes on
-    default @Nullable Answer before(Call call) {
+    default @Nullable DirectResponse before(FilterContext context) {
         return null;
     }
 
     /// Changes the answer of the service. The filters are asked in reverse order.
-    default void after(Call call, Response response) {}
+    default void after(FilterContext context, GatewayResponse response) {}
 }

@@ -1,8 +1,8 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.http.Response;
+import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.plan.Clause;
 
 import java.util.LinkedHashMap;
@@ -15,59 +15,59 @@ import java.util.Map;
 /// @param fields by name
 record SecureHeaders(Map<String, String> fields) implements RouteFilter {
 
-    private record Known(String name, String argument, String setting, String value, boolean on) {}
+    private record HeaderSpec(String name, String argument, String setting, String value, boolean enabledByDefault) {}
 
-    private static final List<Known> ALL =
+    private static final List<HeaderSpec> ALL =
             List.of(
-                    new Known(
+                    new HeaderSpec(
                             "X-Xss-Protection",
                             "xssProtectionHeaderValue",
                             "xss-protection-header",
                             "1 ; mode=block",
                             true),
-                    new Known(
+                    new HeaderSpec(
                             "Strict-Transport-Security",
                             "strictTransportSecurityHeaderValue",
                             "strict-transport-security",
                             "max-age=631138519",
                             true),
-                    new Known(
+                    new HeaderSpec(
                             "X-Frame-Options",
                             "frameOptionsHeaderValue",
                             "frame-options",
                             "DENY",
                             true),
-                    new Known(
+                    new HeaderSpec(
                             "X-Content-Type-Options",
                             "contentTypeOptionsHeaderValue",
                             "content-type-options",
                             "nosniff",
                             true),
-                    new Known(
+                    new HeaderSpec(
                             "Referrer-Policy",
                             "referrerPolicyHeaderValue",
                             "referrer-policy",
                             "no-referrer",
                             true),
-                    new Known(
+                    new HeaderSpec(
                             "Content-Security-Policy",
                             "contentSecurityPolicyHeaderValue",
                             "content-security-policy",
                             "default-src 'self' https:; font-src 'self' https: data:; img-src 'self' https: data:; object-src 'none'; script-src https:; style-src 'self' https: 'unsafe-inline'",
                             true),
-                    new Known(
+                    new HeaderSpec(
                             "X-Download-Options",
                             "downloadOptionsHeaderValue",
                             "download-options",
                             "noopen",
                             true),
-                    new Known(
+                    new HeaderSpec(
                             "X-Permitted-Cross-Domain-Policies",
                             "permittedCrossDomainPoliciesHeaderValue",
                             "permitted-cross-domain-policies",
                             "none",
                             true),
-                    new Known(
+                    new HeaderSpec(
                             "Permissions-Policy",
                             "permissionsPolicy",
                             "permissions-policy",
@@ -78,35 +78,35 @@ record SecureHeaders(Map<String, String> fields) implements RouteFilter {
                             false));
 
     static SecureHeaders of(Clause clause, PlanSettings settings) throws BadClauseException {
-        Arguments args = Arguments.of(clause);
-        String own = "filter.secure-headers.";
+        ClauseArguments args = ClauseArguments.of(clause);
+        String settingsPrefix = "filter.secure-headers.";
         List<String> enabled = args.texts("enable");
         List<String> disabled = args.texts("disable");
         if (enabled.isEmpty() && disabled.isEmpty()) {
-            enabled = settings.texts(own + "enable");
-            disabled = settings.texts(own + "disable");
+            enabled = settings.texts(settingsPrefix + "enable");
+            disabled = settings.texts(settingsPrefix + "disable");
         }
         Map<String, String> fields = new LinkedHashMap<>();
-        for (Known known : ALL) {
+        for (HeaderSpec spec : ALL) {
             String value =
-                    args.text(known.argument, settings.text(own + known.setting, known.value));
-            boolean on = (known.on || has(enabled, known.name)) && !has(disabled, known.name);
-            if (on) {
-                fields.put(known.name, value);
+                    args.text(spec.argument, settings.text(settingsPrefix + spec.setting, spec.value));
+            boolean isEnabled = (spec.enabledByDefault || containsIgnoreCase(enabled, spec.name)) && !containsIgnoreCase(disabled, spec.name);
+            if (isEnabled) {
+                fields.put(spec.name, value);
             }
         }
-        args.noOthers();
+        args.rejectUnknown();
         return new SecureHeaders(fields);
     }
 
-    private static boolean has(List<String> names, String name) {
+    private static boolean containsIgnoreCase(List<String> names, String name) {
         return names.stream()
                 .anyMatch(
-                        one -> one.toLowerCase(Locale.ROOT).equals(name.toLowerCase(Locale.ROOT)));
+                        candidate -> candidate.toLowerCase(Locale.ROOT).equals(name.toLowerCase(Locale.ROOT)));
     }
 
     @Override
-    public void after(Call call, Response response) {
+    public void after(FilterContext context, GatewayResponse response) {
         fields.forEach(
                 (name, value) -> {
                     if (!response.fields().has(name)) {

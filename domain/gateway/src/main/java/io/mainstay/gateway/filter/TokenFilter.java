@@ -1,6 +1,6 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.token.TokenRule;
@@ -15,33 +15,33 @@ import java.util.concurrent.CompletableFuture;
 /// for all routes but those with the metadata `require-token: false`.
 public record TokenFilter(TokenRule rule) implements RouteFilter {
 
-    private static final String SPRING = "spring.security.oauth2.resourceserver.jwt.";
+    private static final String SPRING_JWT_PREFIX = "spring.security.oauth2.resourceserver.jwt.";
 
     static TokenFilter of(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "jwkSetUri", "issuer", "audience");
+        ClauseArguments args = ClauseArguments.of(clause, "jwkSetUri", "issuer", "audience");
         String keys = args.text("jwkSetUri", "");
         String issuer = args.text("issuer", "");
         String audience = args.text("audience");
         TokenFilter filter =
-                made(
+                create(
                         keys,
                         issuer,
                         audience == null ? List.of() : List.of(audience),
                         List.of(),
                         args.texts("scopes"));
-        args.noOthers();
+        args.rejectUnknown();
         return filter;
     }
 
-    private static TokenFilter made(
+    private static TokenFilter create(
             String keys,
             String issuer,
             List<String> audiences,
             List<String> algorithms,
             List<String> scopes)
             throws BadClauseException {
-        String from = keys.isEmpty() ? issuer : keys;
-        if (!from.matches("https?://[^/\\s]+.*")) {
+        String keySource = keys.isEmpty() ? issuer : keys;
+        if (!keySource.matches("https?://[^/\\s]+.*")) {
             throw new BadClauseException(
                     "tokens need the address of a JWK set or of their issuer, http://... or https://...");
         }
@@ -55,59 +55,59 @@ public record TokenFilter(TokenRule rule) implements RouteFilter {
     }
 
     public static boolean isConfigured(PlanSettings settings) {
-        return settings.hasBelow(SPRING.substring(0, SPRING.length() - 1));
+        return settings.hasPrefix(SPRING_JWT_PREFIX.substring(0, SPRING_JWT_PREFIX.length() - 1));
     }
 
     /// What holds for all routes; `null`: nothing is set.
     public static @Nullable TokenFilter of(PlanSettings settings) throws BadClauseException {
-        PlanSettings own = settings.below(SPRING.substring(0, SPRING.length() - 1));
-        if (own.isEmpty()) {
+        PlanSettings jwtSettings = settings.withPrefix(SPRING_JWT_PREFIX.substring(0, SPRING_JWT_PREFIX.length() - 1));
+        if (jwtSettings.isEmpty()) {
             return null;
         }
-        if (own.text("public-key-location") != null) {
+        if (jwtSettings.text("public-key-location") != null) {
             throw new BadClauseException(
-                    SPRING + "public-key-location is a file of the application: write jwk-set-uri");
+                    SPRING_JWT_PREFIX + "public-key-location is a file of the application: write jwk-set-uri");
         }
-        List<String> algorithms = own.texts("jws-algorithms");
-        return made(
-                own.text("jwk-set-uri", ""),
-                own.text("issuer-uri", ""),
-                own.texts("audiences"),
-                algorithms.isEmpty() ? own.texts("jws-algorithm") : algorithms,
+        List<String> algorithms = jwtSettings.texts("jws-algorithms");
+        return create(
+                jwtSettings.text("jwk-set-uri", ""),
+                jwtSettings.text("issuer-uri", ""),
+                jwtSettings.texts("audiences"),
+                algorithms.isEmpty() ? jwtSettings.texts("jws-algorithm") : algorithms,
                 List.of());
     }
 
     @Override
-    public @Nullable Answer before(Call call) {
-        String header = call.request().fields().first("authorization");
+    public @Nullable DirectResponse before(FilterContext context) {
+        String header = context.request().fields().first("authorization");
         if (header == null || !header.regionMatches(true, 0, "Bearer ", 0, 7)) {
-            return refused(call, 401, "token-missing", "this route needs a token", "Bearer");
+            return reject(context, 401, "token-missing", "this route needs a token", "Bearer");
         }
         TokenVerdict verdict =
-                call.means()
-                        .tokens()
-                        .check(header.substring(7).strip(), rule, call.request().nowMs());
-        if (verdict instanceof TokenVerdict.UnknownKey && call.kept(this) == null) {
+                context.services()
+                        .tokenValidator()
+                        .check(header.substring(7).strip(), rule, context.request().nowMs());
+        if (verdict instanceof TokenVerdict.UnknownKey && context.state(this) == null) {
             // The issuer may have rotated its keys: check once more when they are fetched.
-            CompletableFuture<?> fetch = call.means().tokens().latestFetch(rule);
+            CompletableFuture<?> fetch = context.services().tokenValidator().latestFetch(rule);
             if (fetch != null) {
-                call.keep(this, fetch);
-                call.await(fetch);
+                context.setState(this, fetch);
+                context.await(fetch);
                 return null;
             }
         }
         return switch (verdict) {
-            case TokenVerdict.Good good -> {
-                call.caller(good.caller());
+            case TokenVerdict.Valid valid -> {
+                context.caller(valid.caller());
                 yield null;
             }
-            case TokenVerdict.Bad(String why) ->
-                    refused(call, 401, "token-bad", why, "Bearer error=\"invalid_token\"");
-            case TokenVerdict.Forbidden(String why) ->
-                    refused(call, 403, "token-scope", why, "Bearer error=\"insufficient_scope\"");
+            case TokenVerdict.Invalid(String reason) ->
+                    reject(context, 401, "token-bad", reason, "Bearer error=\"invalid_token\"");
+            case TokenVerdict.Forbidden(String reason) ->
+                    reject(context, 403, "token-scope", reason, "Bearer error=\"insufficient_scope\"");
             case TokenVerdict.UnknownKey _ ->
-                    refused(
-                            call,
+                    reject(
+                            context,
                             401,
                             "token-key",
                             "the key that signed the token is not known",
@@ -115,9 +115,9 @@ public record TokenFilter(TokenRule rule) implements RouteFilter {
         };
     }
 
-    private static Answer refused(
-            Call call, int status, String code, String message, String challenge) {
-        return Answer.told(status, code, message, call.routeId())
-                .with("WWW-Authenticate", challenge);
+    private static DirectResponse reject(
+            FilterContext context, int status, String code, String message, String challenge) {
+        return DirectResponse.error(status, code, message, context.routeId())
+                .withHeader("WWW-Authenticate", challenge);
     }
 }

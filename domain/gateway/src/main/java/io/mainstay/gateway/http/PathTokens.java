@@ -37,7 +37,7 @@ public final class PathTokens {
 
     private static String segment(String raw) {
         int semicolon = raw.indexOf(';');
-        return Percent.decode(semicolon < 0 ? raw : raw.substring(0, semicolon), false);
+        return PercentEncoding.decode(semicolon < 0 ? raw : raw.substring(0, semicolon), false);
     }
 
     public int size() {
@@ -64,7 +64,7 @@ public final class PathTokens {
     }
 
     /// All from that one on, joined.
-    public String rest(int from) {
+    public String joinFrom(int from) {
         return String.join("", tokens.subList(from, tokens.size()));
     }
 }

@@ -11,9 +11,9 @@ public record AddressRange(byte[] address, int bits) {
 
     public static AddressRange of(String text) throws BadClauseException {
         int slash = text.indexOf('/');
-        byte[] address = literal(slash < 0 ? text : text.substring(0, slash));
+        byte[] address = parseLiteral(slash < 0 ? text : text.substring(0, slash));
         if (address.length == 0) {
-            throw bad(text);
+            throw invalid(text);
         }
         try {
             int bits = slash < 0 ? address.length * 8 : Integer.parseInt(text.substring(slash + 1));
@@ -23,26 +23,26 @@ public record AddressRange(byte[] address, int bits) {
         } catch (NumberFormatException notANumber) {
             // Refused below, as one out of range.
         }
-        throw bad(text);
+        throw invalid(text);
     }
 
-    private static BadClauseException bad(String text) {
+    private static BadClauseException invalid(String text) {
         return new BadClauseException(
                 "'" + text + "' is no range of addresses, allowed: 192.168.1.0/24 or fd00::/8");
     }
 
     /// The bytes of an address in text; none if it is a name: nobody is asked.
-    public static byte[] literal(String text) {
-        boolean four = text.matches("\\d{1,3}(\\.\\d{1,3}){3}");
-        boolean six = text.indexOf(':') >= 0 && text.matches("[0-9a-fA-F:.]+");
+    public static byte[] parseLiteral(String text) {
+        boolean isIpv4 = text.matches("\\d{1,3}(\\.\\d{1,3}){3}");
+        boolean isIpv6 = text.indexOf(':') >= 0 && text.matches("[0-9a-fA-F:.]+");
         try {
-            return four || six ? InetAddress.ofLiteral(text).getAddress() : new byte[0];
+            return isIpv4 || isIpv6 ? InetAddress.ofLiteral(text).getAddress() : new byte[0];
         } catch (IllegalArgumentException notAnAddress) {
             return new byte[0];
         }
     }
 
-    public boolean has(InetAddress other) {
+    public boolean contains(InetAddress other) {
         byte[] bytes = other.getAddress();
         if (bytes.length != address.length) {
             return false;

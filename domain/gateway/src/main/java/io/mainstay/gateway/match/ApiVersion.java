@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /// The version of an API, as Spring Framework 7 reads one: `1`, `1.2`, `v1.2.3`. What is not there is 0.
 public record ApiVersion(int major, int minor, int patch) implements Comparable<ApiVersion> {
 
-    private static final Pattern FORM =
+    private static final Pattern FORMAT =
             Pattern.compile("\\D*(\\d{1,9})(?:\\.(\\d{1,9}))?(?:\\.(\\d{1,9}))?");
     private static final Comparator<ApiVersion> ORDER =
             Comparator.comparingInt(ApiVersion::major)
@@ -18,14 +18,14 @@ public record ApiVersion(int major, int minor, int patch) implements Comparable<
 
     /// @return `null` if it is none
     public static @Nullable ApiVersion of(String text) {
-        Matcher form = FORM.matcher(text.strip());
-        return form.matches()
-                ? new ApiVersion(number(form, 1), number(form, 2), number(form, 3))
+        Matcher matcher = FORMAT.matcher(text.strip());
+        return matcher.matches()
+                ? new ApiVersion(number(matcher, 1), number(matcher, 2), number(matcher, 3))
                 : null;
     }
 
-    private static int number(Matcher form, int group) {
-        String digits = form.group(group);
+    private static int number(Matcher matcher, int group) {
+        String digits = matcher.group(group);
         return digits == null ? 0 : Integer.parseInt(digits);
     }
 

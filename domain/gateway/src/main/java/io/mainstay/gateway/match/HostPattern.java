@@ -1,6 +1,6 @@
 package io.mainstay.gateway.match;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
 
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ public final class HostPattern {
 
     private record Label(Pattern pattern, List<String> names, String literal) {}
 
-    private static final Label ANY_NUMBER = new Label(Pattern.compile(""), List.of(), "**");
+    private static final Label ANY_LABELS = new Label(Pattern.compile(""), List.of(), "**");
 
     private final String text;
     private final List<Label> labels;
@@ -31,8 +31,8 @@ public final class HostPattern {
 
     public static HostPattern of(String text) throws BadClauseException {
         List<Label> labels = new ArrayList<>();
-        for (String label : cut(text)) {
-            labels.add(label.equals("**") ? ANY_NUMBER : label(text, label));
+        for (String label : splitPattern(text)) {
+            labels.add(label.equals("**") ? ANY_LABELS : label(text, label));
         }
         if (labels.isEmpty()) {
             throw new BadClauseException("the host '" + text + "' has no name in it");
@@ -41,7 +41,7 @@ public final class HostPattern {
     }
 
     /// A dot within braces belongs to a regular expression.
-    private static List<String> cut(String text) throws BadClauseException {
+    private static List<String> splitPattern(String text) throws BadClauseException {
         List<String> labels = new ArrayList<>();
         int depth = 0;
         int from = 0;
@@ -91,19 +91,19 @@ public final class HostPattern {
                     });
             at++;
         }
-        Pattern pattern = Arguments.pattern("the expression in " + text, "(?i)" + expression);
+        Pattern pattern = ClauseArguments.pattern("the expression in " + text, "(?i)" + expression);
         if (pattern.matcher("").groupCount() != names.size()) {
             throw new BadClauseException(
                     "the host '"
                             + text
                             + "' has an expression with groups of its own: write (?:...)");
         }
-        boolean varies = !names.isEmpty() || label.indexOf('*') >= 0 || label.indexOf('?') >= 0;
-        return new Label(pattern, List.copyOf(names), varies ? "" : label.toLowerCase(Locale.ROOT));
+        boolean hasWildcard = !names.isEmpty() || label.indexOf('*') >= 0 || label.indexOf('?') >= 0;
+        return new Label(pattern, List.copyOf(names), hasWildcard ? "" : label.toLowerCase(Locale.ROOT));
     }
 
     /// The labels that every fitting name ends with, the last first.
-    public List<String> literalEnd() {
+    public List<String> literalSuffix() {
         List<String> end = new ArrayList<>();
         for (int i = labels.size() - 1; i >= 0; i--) {
             String literal = labels.get(i).literal;
@@ -146,11 +146,11 @@ public final class HostPattern {
         int wildcard = -1;
         int resume = 0;
         while (at < host.size() || label < labels.size()) {
-            Label one = label < labels.size() ? labels.get(label) : null;
-            if (one == ANY_NUMBER) {
+            Label current = label < labels.size() ? labels.get(label) : null;
+            if (current == ANY_LABELS) {
                 wildcard = label++;
                 resume = at;
-            } else if (one != null && at < host.size() && fits(one, host.get(at), captured)) {
+            } else if (current != null && at < host.size() && matchesLabel(current, host.get(at), captured)) {
                 label++;
                 at++;
             } else if (wildcard >= 0 && resume < host.size()) {
@@ -163,7 +163,7 @@ public final class HostPattern {
         return true;
     }
 
-    private static boolean fits(Label label, String text, Map<String, String> captured) {
+    private static boolean matchesLabel(Label label, String text, Map<String, String> captured) {
         Matcher matcher = label.pattern.matcher(text);
         if (!matcher.matches()) {
             return false;

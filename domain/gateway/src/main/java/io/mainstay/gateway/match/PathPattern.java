@@ -1,6 +1,6 @@
 package io.mainstay.gateway.match;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.http.PathTokens;
 
@@ -64,9 +64,9 @@ public final class PathPattern {
             boolean rest = segment.equals("**") || segment.startsWith("{*");
             if (rest) {
                 if (end < text.length() && at > 0) {
-                    throw bad(text, segment + " may stand at the beginning or at the end only");
+                    throw invalid(text, segment + " may stand at the beginning or at the end only");
                 }
-                parts.add(new Part.Rest(segment.equals("**") ? "" : name(text, segment, 2)));
+                parts.add(new Part.Rest(segment.equals("**") ? "" : variableName(text, segment, 2)));
                 at = end;
             } else {
                 parts.add(new Part.Slash());
@@ -88,14 +88,14 @@ public final class PathPattern {
             } else if (c == '}') {
                 depth--;
                 if (depth < 0) {
-                    throw bad(text, "a } has no {");
+                    throw invalid(text, "a } has no {");
                 }
             } else if (c == '/' && depth == 0) {
                 return i;
             }
         }
         if (depth != 0) {
-            throw bad(text, "a { has no }");
+            throw invalid(text, "a { has no }");
         }
         return text.length();
     }
@@ -104,13 +104,13 @@ public final class PathPattern {
         if (segment.equals("*")) {
             return new Part.Star();
         }
-        if (segment.startsWith("{") && closing(segment, 0) == segment.length() - 1) {
+        if (segment.startsWith("{") && closingBrace(segment, 0) == segment.length() - 1) {
             int colon = segment.indexOf(':');
             return colon < 0
-                    ? new Part.Variable(name(text, segment, 1), null)
+                    ? new Part.Variable(variableName(text, segment, 1), null)
                     : new Part.Variable(
-                            name(text, segment.substring(0, colon) + "}", 1),
-                            Arguments.pattern(
+                            variableName(text, segment.substring(0, colon) + "}", 1),
+                            ClauseArguments.pattern(
                                     "the expression in " + text,
                                     segment.substring(colon + 1, segment.length() - 1)));
         }
@@ -121,7 +121,7 @@ public final class PathPattern {
     }
 
     /// Where the brace that opens at `from` closes.
-    private static int closing(String segment, int from) {
+    private static int closingBrace(String segment, int from) {
         int depth = 0;
         for (int i = from; i < segment.length(); i++) {
             char c = segment.charAt(i);
@@ -143,7 +143,7 @@ public final class PathPattern {
         while (at < segment.length()) {
             char c = segment.charAt(at);
             if (c == '{') {
-                int end = closing(segment, at);
+                int end = closingBrace(segment, at);
                 String inner = segment.substring(at + 1, end);
                 int colon = inner.indexOf(':');
                 names.add(colon < 0 ? inner : inner.substring(0, colon));
@@ -162,14 +162,14 @@ public final class PathPattern {
                     });
             at++;
         }
-        Pattern pattern = Arguments.pattern("the expression in " + text, expression.toString());
+        Pattern pattern = ClauseArguments.pattern("the expression in " + text, expression.toString());
         if (pattern.matcher("").groupCount() != names.size()) {
-            throw bad(text, "an expression in braces has groups of its own: write (?:...)");
+            throw invalid(text, "an expression in braces has groups of its own: write (?:...)");
         }
         return new Part.Mixed(pattern, List.copyOf(names));
     }
 
-    private static String name(String text, String segment, int from) throws BadClauseException {
+    private static String variableName(String text, String segment, int from) throws BadClauseException {
         String name = segment.substring(from, segment.length() - 1);
         if (name.isEmpty()
                 || !name.chars()
@@ -179,13 +179,13 @@ public final class PathPattern {
                                                 || c == '_'
                                                 || c == '-'
                                                 || c == '.')) {
-            throw bad(text, "'" + name + "' is no name of a variable: letters, digits, - and _");
+            throw invalid(text, "'" + name + "' is no name of a variable: letters, digits, - and _");
         }
         return name;
     }
 
-    private static BadClauseException bad(String text, String why) {
-        return new BadClauseException("the path '" + text + "' is no pattern: " + why);
+    private static BadClauseException invalid(String text, String reason) {
+        return new BadClauseException("the path '" + text + "' is no pattern: " + reason);
     }
 
     /// The segments that every fitting path begins with, up to the first that varies.
@@ -215,12 +215,12 @@ public final class PathPattern {
             switch (parts.get(i)) {
                 case Part.Rest rest -> {
                     if (!last) {
-                        return matchBelow(i, rest, path, at, captured);
+                        return matchLeadingWildcard(i, rest, path, at, captured);
                     }
                     if (!ended && !path.isSlash(at)) {
                         return false;
                     }
-                    capture(rest, path.rest(at), captured);
+                    capture(rest, path.joinFrom(at), captured);
                     return true;
                 }
                 case Part.Slash _ -> {
@@ -239,8 +239,8 @@ public final class PathPattern {
                     }
                     at++;
                 }
-                case Part one -> {
-                    if (ended || path.isSlash(at) || !fits(one, path.get(at), captured)) {
+                case Part other -> {
+                    if (ended || path.isSlash(at) || !matchesSegment(other, path.get(at), captured)) {
                         return false;
                     }
                     at++;
@@ -251,14 +251,14 @@ public final class PathPattern {
     }
 
     /// `/**` at the beginning: the rest of the pattern may begin at any slash.
-    private boolean matchBelow(
+    private boolean matchLeadingWildcard(
             int part, Part.Rest rest, PathTokens path, int from, Map<String, String> captured) {
         for (int at = from; at < path.size(); at++) {
             if (path.isSlash(at) && match(part + 1, path, at, captured)) {
-                String whole = path.rest(from);
+                String whole = path.joinFrom(from);
                 capture(
                         rest,
-                        whole.substring(0, whole.length() - path.rest(at).length()),
+                        whole.substring(0, whole.length() - path.joinFrom(at).length()),
                         captured);
                 return true;
             }
@@ -272,18 +272,18 @@ public final class PathPattern {
         }
     }
 
-    private static boolean fits(Part part, String segment, Map<String, String> captured) {
+    private static boolean matchesSegment(Part part, String segment, Map<String, String> captured) {
         return switch (part) {
             case Part.Literal literal -> literal.text.equals(segment);
             case Part.Variable variable -> {
-                boolean good =
+                boolean matched =
                         !segment.isEmpty()
                                 && (variable.pattern == null
                                         || variable.pattern.matcher(segment).matches());
-                if (good) {
+                if (matched) {
                     captured.put(variable.name, segment);
                 }
-                yield good;
+                yield matched;
             }
             case Part.Mixed mixed -> {
                 Matcher matcher = mixed.pattern.matcher(segment);

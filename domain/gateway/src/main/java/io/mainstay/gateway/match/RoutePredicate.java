@@ -1,6 +1,6 @@
 package io.mainstay.gateway.match;
 
-import io.mainstay.gateway.http.Request;
+import io.mainstay.gateway.http.GatewayRequest;
 
 import java.util.List;
 
@@ -8,7 +8,7 @@ import java.util.List;
 public interface RoutePredicate {
 
     /// Whether it holds. What a pattern captures is added to the request.
-    boolean test(Request request);
+    boolean test(GatewayRequest request);
 
     /// One of these paths must fit, if that can be told in advance; empty: any may.
     default List<PathPattern> paths() {

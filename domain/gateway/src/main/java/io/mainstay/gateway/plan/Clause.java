@@ -12,19 +12,19 @@ import java.util.stream.Collectors;
 /// @param args in their order; those without a name are [#unnamed]
 public record Clause(String name, SequencedMap<String, String> args) {
 
-    private static final String UNNAMED = "_genkey_";
+    private static final String POSITIONAL_PREFIX = "_genkey_";
 
     public Clause {
         args = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(args));
     }
 
     /// The key of an argument that has a place and no name, counted from 0.
-    public static String unnamed(int index) {
-        return UNNAMED + index;
+    public static String positionalKey(int index) {
+        return POSITIONAL_PREFIX + index;
     }
 
-    public static boolean isUnnamed(String key) {
-        return key.startsWith(UNNAMED);
+    public static boolean isPositional(String key) {
+        return key.startsWith(POSITIONAL_PREFIX);
     }
 
     /// What `Name=a,b` means: parts are separated by commas, and empty ones do not count.
@@ -35,7 +35,7 @@ public record Clause(String name, SequencedMap<String, String> args) {
             for (String part : text.substring(equals + 1).split(",")) {
                 String value = part.strip();
                 if (!value.isEmpty()) {
-                    args.put(unnamed(args.size()), value);
+                    args.put(positionalKey(args.size()), value);
                 }
             }
         }
@@ -47,7 +47,7 @@ public record Clause(String name, SequencedMap<String, String> args) {
         if (args.isEmpty()) {
             return name;
         }
-        boolean isShort = args.keySet().stream().allMatch(Clause::isUnnamed);
+        boolean isShort = args.keySet().stream().allMatch(Clause::isPositional);
         return name
                 + "="
                 + args.entrySet().stream()

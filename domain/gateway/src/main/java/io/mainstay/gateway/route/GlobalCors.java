@@ -2,7 +2,7 @@ package io.mainstay.gateway.route;
 
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.filter.PlanSettings;
-import io.mainstay.gateway.http.Request;
+import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.match.PathPattern;
 
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ public final class GlobalCors {
 
     static final GlobalCors NONE = new GlobalCors(List.of(), false);
 
-    private record Rule(PathPattern pattern, @Nullable Cors cors, double position) {}
+    private record Rule(PathPattern pattern, @Nullable CorsPolicy cors, double position) {}
 
     private final List<Rule> rules;
     private final boolean withoutRoute;
@@ -43,7 +43,7 @@ public final class GlobalCors {
                     int close = key.lastIndexOf("].");
                     if (open > 0
                             && close > open
-                            && PlanSettings.plain(key.substring(0, open))
+                            && PlanSettings.normalize(key.substring(0, open))
                                     .equals("globalcors.corsconfigurations.")) {
                         byPattern
                                 .computeIfAbsent(
@@ -52,10 +52,10 @@ public final class GlobalCors {
                     }
                 });
         List<Rule> rules = new ArrayList<>();
-        for (Map.Entry<String, Map<String, String>> one : byPattern.entrySet()) {
-            PlanSettings own = new PlanSettings(one.getValue());
+        for (Map.Entry<String, Map<String, String>> entry : byPattern.entrySet()) {
+            PlanSettings ruleSettings = new PlanSettings(entry.getValue());
             rules.add(
-                    new Rule(PathPattern.of(one.getKey()), Cors.of(own), own.number(POSITION, 0)));
+                    new Rule(PathPattern.of(entry.getKey()), CorsPolicy.of(ruleSettings), ruleSettings.number(POSITION, 0)));
         }
         rules.sort(Comparator.comparingDouble(Rule::position));
         return new GlobalCors(
@@ -64,7 +64,7 @@ public final class GlobalCors {
     }
 
     /// Returns the rule for a request whose path no filter has changed yet, or `null`.
-    public @Nullable Cors find(Request request) {
+    public @Nullable CorsPolicy find(GatewayRequest request) {
         for (int i = 0; i < rules.size(); i++) {
             if (rules.get(i).pattern.match(request.tokens()) != null) {
                 return rules.get(i).cors;

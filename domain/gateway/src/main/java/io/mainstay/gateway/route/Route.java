@@ -1,15 +1,15 @@
 package io.mainstay.gateway.route;
 
-import io.mainstay.gateway.filter.Balance;
-import io.mainstay.gateway.filter.BodyChange;
-import io.mainstay.gateway.filter.BreakerFilter;
+import io.mainstay.gateway.filter.LoadBalancingPolicy;
+import io.mainstay.gateway.filter.ResponseBodyFilter;
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.CacheFilter;
 import io.mainstay.gateway.filter.CompressFilter;
 import io.mainstay.gateway.filter.HedgeFilter;
 import io.mainstay.gateway.filter.RequestSize;
 import io.mainstay.gateway.filter.RetryFilter;
 import io.mainstay.gateway.filter.RouteFilter;
-import io.mainstay.gateway.filter.Url;
+import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.match.RoutePredicate;
 import io.mainstay.gateway.plan.RouteDefinition;
 
@@ -34,26 +34,26 @@ import java.util.List;
 /// @param cors what pages of other sites may do; `null`: [GlobalCors] applies
 public record Route(
         RouteDefinition definition,
-        Url uri,
+        TargetUrl uri,
         List<RoutePredicate> predicates,
         List<RouteFilter> filters,
         @Nullable RetryFilter retry,
-        @Nullable BreakerFilter breaker,
+        @Nullable CircuitBreakerFilter breaker,
         @Nullable RequestSize size,
         @Nullable CacheFilter cache,
-        List<BodyChange> changes,
+        List<ResponseBodyFilter> bodyFilters,
         @Nullable CompressFilter compress,
-        Balance balance,
+        LoadBalancingPolicy balance,
         String certificate,
-        boolean ahead,
-        int connectMs,
-        long responseMs,
-        long totalMs,
+        boolean connectAhead,
+        int connectTimeoutMs,
+        long responseTimeoutMs,
+        long totalTimeoutMs,
         int retryPercent,
-        Rank rank,
+        RoutePriority priority,
         @Nullable HedgeFilter hedge,
-        @Nullable Cors cors,
-        RouteFigures figures) {
+        @Nullable CorsPolicy cors,
+        RouteMetrics metrics) {
 
     public String id() {
         return definition.id();
@@ -71,7 +71,7 @@ public record Route(
     }
 
     /// See [WorstCase].
-    public WorstCase worst() {
-        return WorstCase.of(this, totalMs);
+    public WorstCaseLatency worstCase() {
+        return WorstCaseLatency.of(this, totalTimeoutMs);
     }
 }

@@ -1,7 +1,7 @@
 package io.mainstay.gateway.route;
 
 import io.mainstay.gateway.http.PathTokens;
-import io.mainstay.gateway.http.Request;
+import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.match.HostPattern;
 import io.mainstay.gateway.match.PathPattern;
 import io.mainstay.gateway.match.RoutePredicate;
@@ -31,13 +31,13 @@ final class RouteIndex {
     private static final int[] NONE = new int[0];
     private static final List<PathPattern> ANY_PATH = List.of();
 
-    private static final class HostPlace {
-        final Map<String, HostPlace> further = new HashMap<>();
-        final PathPlace paths = new PathPlace();
+    private static final class HostNode {
+        final Map<String, HostNode> children = new HashMap<>();
+        final PathNode paths = new PathNode();
     }
 
-    private static final class PathPlace {
-        final Map<String, PathPlace> further = new HashMap<>();
+    private static final class PathNode {
+        final Map<String, PathNode> children = new HashMap<>();
         int[] ranks = NONE;
         int size;
 
@@ -51,7 +51,7 @@ final class RouteIndex {
         }
     }
 
-    private final HostPlace root = new HostPlace();
+    private final HostNode root = new HostNode();
 
     /// To be called in the order of ranks.
     void add(int rank, List<RoutePredicate> predicates) {
@@ -66,88 +66,88 @@ final class RouteIndex {
             add(rank, root, paths);
         }
         for (HostPattern host : hosts) {
-            HostPlace place = root;
-            for (String label : host.literalEnd()) {
-                place = place.further.computeIfAbsent(label, _ -> new HostPlace());
+            HostNode node = root;
+            for (String label : host.literalSuffix()) {
+                node = node.children.computeIfAbsent(label, _ -> new HostNode());
             }
-            add(rank, place, paths);
+            add(rank, node, paths);
         }
     }
 
-    private static void add(int rank, HostPlace host, List<PathPattern> paths) {
+    private static void add(int rank, HostNode host, List<PathPattern> paths) {
         if (paths.isEmpty()) {
             host.paths.add(rank);
         }
         for (PathPattern path : paths) {
-            PathPlace place = host.paths;
+            PathNode node = host.paths;
             for (String segment : path.literalPrefix()) {
-                place = place.further.computeIfAbsent(segment, _ -> new PathPlace());
+                node = node.children.computeIfAbsent(segment, _ -> new PathNode());
             }
-            place.add(rank);
+            node.add(rank);
         }
     }
 
     /// The lowest rank that can fit and does; -1 if there is none.
-    int first(Request request, IntPredicate fits) {
-        List<PathPlace> lists = new ArrayList<>(4);
+    int firstMatch(GatewayRequest request, IntPredicate matches) {
+        List<PathNode> nodes = new ArrayList<>(4);
         PathTokens path = request.tokens();
-        collect(root.paths, path, lists);
-        if (!root.further.isEmpty()) {
+        collect(root.paths, path, nodes);
+        if (!root.children.isEmpty()) {
             List<String> labels = HostPattern.labels(request.host().toLowerCase(Locale.ROOT));
-            HostPlace place = root;
+            HostNode node = root;
             for (int i = labels.size() - 1; i >= 0; i--) {
-                place = place.further.get(labels.get(i));
-                if (place == null) {
+                node = node.children.get(labels.get(i));
+                if (node == null) {
                     break;
                 }
-                collect(place.paths, path, lists);
+                collect(node.paths, path, nodes);
             }
         }
-        return lists.size() == 1 ? first(lists.getFirst(), fits) : merged(lists, fits);
+        return nodes.size() == 1 ? firstMatch(nodes.getFirst(), matches) : firstMatchMerged(nodes, matches);
     }
 
-    private static void collect(PathPlace from, PathTokens path, List<PathPlace> lists) {
-        @Nullable PathPlace place = from;
+    private static void collect(PathNode from, PathTokens path, List<PathNode> nodes) {
+        @Nullable PathNode node = from;
         int at = 0;
-        while (place != null) {
-            if (place.size > 0) {
-                lists.add(place);
+        while (node != null) {
+            if (node.size > 0) {
+                nodes.add(node);
             }
             boolean more = at + 1 < path.size() && path.isSlash(at) && !path.isSlash(at + 1);
-            place = more ? place.further.get(path.get(at + 1)) : null;
+            node = more ? node.children.get(path.get(at + 1)) : null;
             at += 2;
         }
     }
 
-    private static int first(PathPlace place, IntPredicate fits) {
-        for (int i = 0; i < place.size; i++) {
-            int rank = place.ranks[i];
-            if (fits.test(rank)) {
+    private static int firstMatch(PathNode node, IntPredicate matches) {
+        for (int i = 0; i < node.size; i++) {
+            int rank = node.ranks[i];
+            if (matches.test(rank)) {
                 return rank;
             }
         }
         return -1;
     }
 
-    private static int merged(List<PathPlace> lists, IntPredicate fits) {
-        int[] next = new int[lists.size()];
+    private static int firstMatchMerged(List<PathNode> nodes, IntPredicate matches) {
+        int[] next = new int[nodes.size()];
         int last = -1;
         while (true) {
             int lowest = Integer.MAX_VALUE;
-            int of = -1;
+            int lowestNode = -1;
             for (int i = 0; i < next.length; i++) {
-                int[] ranks = lists.get(i).ranks;
-                if (next[i] < lists.get(i).size && ranks[next[i]] < lowest) {
+                int[] ranks = nodes.get(i).ranks;
+                if (next[i] < nodes.get(i).size && ranks[next[i]] < lowest) {
                     lowest = ranks[next[i]];
-                    of = i;
+                    lowestNode = i;
                 }
             }
-            if (of < 0) {
+            if (lowestNode < 0) {
                 return -1;
             }
-            next[of]++;
+            next[lowestNode]++;
             // A route with several patterns is met more than once.
-            if (lowest != last && fits.test(lowest)) {
+            if (lowest != last && matches.test(lowest)) {
                 return lowest;
             }
             last = lowest;

@@ -1,10 +1,10 @@
 package io.mainstay.gateway.route;
 
-import io.mainstay.gateway.filter.BreakerFilter;
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.PlanSettings;
-import io.mainstay.gateway.filter.StaticAnswer;
-import io.mainstay.gateway.http.Fields;
-import io.mainstay.gateway.http.Request;
+import io.mainstay.gateway.filter.StaticResponseFilter;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.match.RoutePredicate;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
@@ -29,12 +29,12 @@ public final class Router {
     private final RouteIndex index = new RouteIndex();
     private final PlanSettings settings;
     private final @Nullable Pattern trustedProxies;
-    private final Rank.Shedding shedding;
+    private final RoutePriority.LoadShedding shedding;
     private final GlobalCors cors;
     private final boolean hasCache;
     private final ServiceLocator locator;
     private final Function<RouteDefinition, @Nullable Route> builder;
-    private final Map<String, Route> located = new ConcurrentHashMap<>();
+    private final Map<String, Route> discoveredRoutes = new ConcurrentHashMap<>();
 
     /// @param routes in the order in which they are asked
     Router(
@@ -43,7 +43,7 @@ public final class Router {
             List<Route> routes,
             PlanSettings settings,
             @Nullable Pattern trustedProxies,
-            Rank.Shedding shedding,
+            RoutePriority.LoadShedding shedding,
             GlobalCors cors,
             ServiceLocator locator,
             Function<RouteDefinition, @Nullable Route> builder) {
@@ -80,7 +80,7 @@ public final class Router {
     }
 
     /// Whether any request can be answered by a service.
-    public boolean leadsSomewhere() {
+    public boolean hasRoutes() {
         return locator.isEnabled() || !routes.isEmpty();
     }
 
@@ -89,23 +89,23 @@ public final class Router {
     }
 
     /// Which routes are turned away when there is too much to do.
-    public Rank.Shedding shedding() {
+    public RoutePriority.LoadShedding shedding() {
         return shedding;
     }
 
     /// Whose word on earlier hops counts; `null`: nobody's.
-    public boolean trusts(String address) {
+    public boolean isTrustedProxy(String address) {
         return trustedProxies != null && trustedProxies.matcher(address).matches();
     }
 
     /// Whether an operator said whom to trust, and so which headers a service gets.
-    public boolean namesProxies() {
+    public boolean hasTrustedProxies() {
         return trustedProxies != null;
     }
 
     /// The first route whose predicates all hold; what its patterns captured is in the request then.
-    public @Nullable Route route(Request request) {
-        int rank = index.first(request, candidate -> fits(routes.get(candidate), request));
+    public @Nullable Route route(GatewayRequest request) {
+        int rank = index.firstMatch(request, candidate -> matches(routes.get(candidate), request));
         return rank < 0 ? null : routes.get(rank);
     }
 
@@ -121,16 +121,16 @@ public final class Router {
     /// Returns the first route that matches, or else the route to a registered service.
     ///
     /// @param isRegistered whether there is a service, by its name in capitals
-    public @Nullable Route route(Request request, Predicate<String> isRegistered) {
-        Route written = route(request);
-        if (!locator.isEnabled() || (written != null && !yieldsToDiscovery(written))) {
-            return written;
+    public @Nullable Route route(GatewayRequest request, Predicate<String> isRegistered) {
+        Route declared = route(request);
+        if (!locator.isEnabled() || (declared != null && !yieldsToDiscovery(declared))) {
+            return declared;
         }
         String service = locator.service(request.tokens());
         if (service == null || !isRegistered.test(service.toUpperCase(Locale.ROOT))) {
-            return written;
+            return declared;
         }
-        return located.computeIfAbsent(service, name -> builder.apply(locator.definition(name)));
+        return discoveredRoutes.computeIfAbsent(service, name -> builder.apply(locator.definition(name)));
     }
 
     private static boolean yieldsToDiscovery(Route route) {
@@ -138,19 +138,19 @@ public final class Router {
     }
 
     /// The text that answers where the service of `route` fails; `null`: it has no fallback, or one that only a request can tell.
-    public @Nullable StaticAnswer fallback(Route route) {
-        BreakerFilter breaker = route.breaker();
+    public @Nullable StaticResponseFilter fallback(Route route) {
+        CircuitBreakerFilter breaker = route.breaker();
         String path = breaker == null ? null : breaker.fallbackPath(Map.of());
         if (path == null) {
             return null;
         }
-        Request asked =
-                new Request("GET", path, null, new Fields(), new InetSocketAddress(0), false, 0, 0);
-        Route instead = route(asked);
-        return instead == null ? null : Route.find(instead.filters(), StaticAnswer.class);
+        GatewayRequest fallbackRequest =
+                new GatewayRequest("GET", path, null, new HeaderFields(), new InetSocketAddress(0), false, 0, 0);
+        Route fallbackRoute = route(fallbackRequest);
+        return fallbackRoute == null ? null : Route.find(fallbackRoute.filters(), StaticResponseFilter.class);
     }
 
-    private static boolean fits(Route route, Request request) {
+    private static boolean matches(Route route, GatewayRequest request) {
         List<RoutePredicate> predicates = route.predicates();
         for (int i = 0; i < predicates.size(); i++) {
             if (!predicates.get(i).test(request)) {

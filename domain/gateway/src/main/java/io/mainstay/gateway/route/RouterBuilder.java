@@ -1,14 +1,14 @@
 package io.mainstay.gateway.route;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.clause.Quantities;
-import io.mainstay.gateway.filter.Balance;
-import io.mainstay.gateway.filter.BodyChange;
-import io.mainstay.gateway.filter.BreakerFilter;
+import io.mainstay.gateway.clause.QuantityParser;
+import io.mainstay.gateway.filter.LoadBalancingPolicy;
+import io.mainstay.gateway.filter.ResponseBodyFilter;
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.CacheFilter;
 import io.mainstay.gateway.filter.CompressFilter;
-import io.mainstay.gateway.filter.Filters;
+import io.mainstay.gateway.filter.FilterFactory;
 import io.mainstay.gateway.filter.HedgeFilter;
 import io.mainstay.gateway.filter.LegacyValues;
 import io.mainstay.gateway.filter.PlanSettings;
@@ -16,9 +16,9 @@ import io.mainstay.gateway.filter.RequestSize;
 import io.mainstay.gateway.filter.RetryFilter;
 import io.mainstay.gateway.filter.RouteFilter;
 import io.mainstay.gateway.filter.TokenFilter;
-import io.mainstay.gateway.filter.Url;
-import io.mainstay.gateway.match.AntPaths;
-import io.mainstay.gateway.match.Predicates;
+import io.mainstay.gateway.filter.TargetUrl;
+import io.mainstay.gateway.match.AntPathPredicate;
+import io.mainstay.gateway.match.PredicateFactory;
 import io.mainstay.gateway.match.RoutePredicate;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
@@ -37,50 +37,50 @@ import java.util.regex.Pattern;
 /// Makes a [Router] of a plan, or says everything that is wrong with it at once.
 public final class RouterBuilder {
 
-    private static final long CONNECT_MS = 10_000;
+    private static final long DEFAULT_CONNECT_TIMEOUT_MS = 10_000;
     private static final int MAX_PROBLEMS = 1_000;
 
     private final RoutePlan plan;
     private PlanSettings settings;
-    private final Function<String, RouteFigures> figures;
+    private final Function<String, RouteMetrics> metrics;
     private final WeightGroups weights = new WeightGroups();
-    private final List<Problem> problems = new ArrayList<>();
+    private final List<PlanProblem> problems = new ArrayList<>();
     private @Nullable TokenFilter token;
-    private Rank.Shedding shedding = new Rank.Shedding(0, null);
-    private long connectMs = CONNECT_MS;
+    private RoutePriority.LoadShedding shedding = new RoutePriority.LoadShedding(0, null);
+    private long connectMs = DEFAULT_CONNECT_TIMEOUT_MS;
     private long responseMs;
     private long failures;
 
-    private RouterBuilder(RoutePlan plan, Function<String, RouteFigures> figures) {
+    private RouterBuilder(RoutePlan plan, Function<String, RouteMetrics> metrics) {
         this.plan = plan;
         this.settings = new PlanSettings(plan.settings());
-        this.figures = figures;
+        this.metrics = metrics;
     }
 
     /// @param router `null` if the problems make the plan unusable
-    public record Result(@Nullable Router router, List<Problem> problems) {}
+    public record Result(@Nullable Router router, List<PlanProblem> problems) {}
 
     /// @param figures of a route by its id: they outlive changes
     public static Result build(
-            RoutePlan plan, long revision, Function<String, RouteFigures> figures) {
-        return new RouterBuilder(plan, figures).build(revision);
+            RoutePlan plan, long revision, Function<String, RouteMetrics> metrics) {
+        return new RouterBuilder(plan, metrics).build(revision);
     }
 
     /// Builds a stored plan. Invalid values that 0.2.0 accepted and ignored are still ignored: the
     /// result then has both a router and their problems.
     public static Result load(
-            RoutePlan plan, long revision, Function<String, RouteFigures> figures) {
-        Result strict = build(plan, revision, figures);
+            RoutePlan plan, long revision, Function<String, RouteMetrics> metrics) {
+        Result strict = build(plan, revision, metrics);
         if (strict.router() != null) {
             return strict;
         }
-        Result lenient = build(LegacyValues.removeInvalid(plan), revision, figures);
+        Result lenient = build(LegacyValues.removeInvalid(plan), revision, metrics);
         return lenient.router() == null ? lenient : new Result(lenient.router(), strict.problems());
     }
 
     /// Builds a plan only to check it; the routes share one set of metrics.
     public static Result check(RoutePlan plan) {
-        RouteFigures unused = new RouteFigures();
+        RouteMetrics unused = new RouteMetrics();
         return build(plan, 0, _ -> unused);
     }
 
@@ -89,37 +89,37 @@ public final class RouterBuilder {
         GlobalCors cors = GlobalCors.NONE;
         try {
             settings = PlanSettings.of(plan);
-            connectMs = settings.durationMs("httpclient.connect-timeout", CONNECT_MS);
+            connectMs = settings.durationMs("httpclient.connect-timeout", DEFAULT_CONNECT_TIMEOUT_MS);
             responseMs = settings.durationMs("httpclient.response-timeout", 0);
             String trusted = settings.text("trusted-proxies");
-            proxies = trusted == null ? null : Arguments.pattern("trusted-proxies", trusted);
+            proxies = trusted == null ? null : ClauseArguments.pattern("trusted-proxies", trusted);
             cors = GlobalCors.of(plan.settings(), settings);
             token = TokenFilter.of(settings);
-            shedding = Rank.Shedding.of(settings);
-        } catch (BadClauseException bad) {
-            problem(plan, "", bad);
+            shedding = RoutePriority.LoadShedding.of(settings);
+        } catch (BadClauseException error) {
+            addProblem(plan, "", error);
         }
         for (Clause filter : plan.defaultFilters()) {
             filter(filter, "");
         }
-        boolean good = problems.isEmpty();
+        boolean valid = problems.isEmpty();
         Set<String> ids = new HashSet<>();
         List<Route> routes = new ArrayList<>();
         for (RouteDefinition definition : plan.routes()) {
             if (!ids.add(definition.id())) {
                 problems.add(
-                        new Problem(
+                        new PlanProblem(
                                 definition,
                                 definition.id(),
                                 "there are two routes with the id '" + definition.id() + "'"));
             }
-            Route route = good ? route(definition) : null;
+            Route route = valid ? route(definition) : null;
             if (route != null) {
                 routes.add(route);
             }
         }
         ServiceLocator locator = new ServiceLocator(settings);
-        if (good) {
+        if (valid) {
             locator.samples().forEach(this::route);
         }
         if (!problems.isEmpty()) {
@@ -140,33 +140,33 @@ public final class RouterBuilder {
                 List.of());
     }
 
-    private void problem(Object about, String routeId, BadClauseException bad) {
+    private void addProblem(Object source, String routeId, BadClauseException error) {
         if (++failures <= MAX_PROBLEMS) {
-            problems.add(new Problem(about, routeId, String.valueOf(bad.getMessage())));
+            problems.add(new PlanProblem(source, routeId, String.valueOf(error.getMessage())));
         }
     }
 
     private @Nullable Route route(RouteDefinition definition) {
         long before = failures;
         String id = definition.id();
-        Url uri = null;
+        TargetUrl uri = null;
         long connect = connectMs;
         long response = responseMs;
-        Cors own = null;
-        Balance balance = Balance.TURNS;
+        CorsPolicy routeCors = null;
+        LoadBalancingPolicy balance = LoadBalancingPolicy.ROUND_ROBIN;
         String certificate = "";
-        boolean ahead = false;
+        boolean connectAhead = false;
         long total = 0;
         int percent = 0;
-        Rank rank = Rank.NORMAL;
+        RoutePriority priority = RoutePriority.NORMAL;
         PlanSettings metadata = new PlanSettings(definition.metadata());
         try {
-            uri = Url.of(definition.uri(), true);
+            uri = TargetUrl.of(definition.uri(), true);
             connect = duration(metadata, "connect-timeout", connect);
             response = Math.max(0, duration(metadata, "response-timeout", response));
-            own = Cors.of(metadata.below("cors"));
-            balance = Balance.of(metadata, settings);
-            ahead = metadata.flag("connect-ahead", false);
+            routeCors = CorsPolicy.of(metadata.withPrefix("cors"));
+            balance = LoadBalancingPolicy.of(metadata, settings);
+            connectAhead = metadata.flag("connect-ahead", false);
             certificate = metadata.text("client-certificate", "");
             if (!certificate.matches("([\\w-][\\w.-]*)?")) {
                 throw new BadClauseException(
@@ -176,9 +176,9 @@ public final class RouterBuilder {
             }
             total = duration(metadata, "total-timeout", 0);
             percent = (int) metadata.number("retry-budget", 0);
-            rank = Rank.of(metadata.text("rank"), "rank");
-        } catch (BadClauseException bad) {
-            problem(definition, id, bad);
+            priority = RoutePriority.of(metadata.text("rank"), "rank");
+        } catch (BadClauseException error) {
+            addProblem(definition, id, error);
         }
         List<RoutePredicate> predicates = new ArrayList<>();
         for (Clause clause : definition.predicates()) {
@@ -186,16 +186,16 @@ public final class RouterBuilder {
                 predicates.add(
                         switch (clause.name()) {
                             case "Path" ->
-                                    metadata.text(AntPaths.SYNTAX, "").equals("ant")
-                                            ? AntPaths.of(clause)
-                                            : Predicates.of(clause);
+                                    metadata.text(AntPathPredicate.SYNTAX, "").equals("ant")
+                                            ? AntPathPredicate.of(clause)
+                                            : PredicateFactory.of(clause);
                             case "Weight" -> weights.of(clause);
-                            case "Share" -> Share.of(clause, settings);
-                            case "Version" -> VersionRange.of(clause, settings);
-                            default -> Predicates.of(clause);
+                            case "Share" -> SharePredicate.of(clause, settings);
+                            case "Version" -> VersionPredicate.of(clause, settings);
+                            default -> PredicateFactory.of(clause);
                         });
-            } catch (BadClauseException bad) {
-                problem(clause, id, bad);
+            } catch (BadClauseException error) {
+                addProblem(clause, id, error);
             }
         }
         List<RouteFilter> filters = filters(definition, metadata);
@@ -212,22 +212,22 @@ public final class RouterBuilder {
                         breaker(filters),
                         smallestSize(filters),
                         Route.find(filters, CacheFilter.class),
-                        changes(filters),
+                        bodyFilters(filters),
                         Route.find(filters, CompressFilter.class),
                         balance,
                         certificate,
-                        ahead,
+                        connectAhead,
                         Math.clamp(connect, 1, Integer.MAX_VALUE),
                         response,
                         total,
                         percent,
-                        rank,
+                        priority,
                         Route.find(filters, HedgeFilter.class),
-                        own,
-                        figures.apply(id));
-        WorstCase attempts = WorstCase.of(route, 0);
+                        routeCors,
+                        metrics.apply(id));
+        WorstCaseLatency attempts = WorstCaseLatency.of(route, 0);
         if (total > 0 && attempts.ms() > total) {
-            problem(
+            addProblem(
                     definition,
                     id,
                     new BadClauseException(
@@ -241,10 +241,10 @@ public final class RouterBuilder {
     }
 
     /// Spring nests circuit breakers: a failure goes to the innermost one that has a fallback.
-    private static @Nullable BreakerFilter breaker(List<RouteFilter> filters) {
-        BreakerFilter chosen = null;
+    private static @Nullable CircuitBreakerFilter breaker(List<RouteFilter> filters) {
+        CircuitBreakerFilter chosen = null;
         for (RouteFilter filter : filters) {
-            if (filter instanceof BreakerFilter next
+            if (filter instanceof CircuitBreakerFilter next
                     && (chosen == null || chosen.fallback() == null || next.fallback() != null)) {
                 chosen = next;
             }
@@ -256,22 +256,22 @@ public final class RouterBuilder {
         return filters.stream()
                 .filter(RequestSize.class::isInstance)
                 .map(RequestSize.class::cast)
-                .min(Comparator.comparingLong(RequestSize::mostBytes))
+                .min(Comparator.comparingLong(RequestSize::maxBytes))
                 .orElse(null);
     }
 
     /// In the order in which they see an answer.
-    private static List<BodyChange> changes(List<RouteFilter> filters) {
+    private static List<ResponseBodyFilter> bodyFilters(List<RouteFilter> filters) {
         return filters.reversed().stream()
-                .filter(BodyChange.class::isInstance)
-                .map(BodyChange.class::cast)
+                .filter(ResponseBodyFilter.class::isInstance)
+                .map(ResponseBodyFilter.class::cast)
                 .toList();
     }
 
-    private static long duration(PlanSettings metadata, String key, long absent)
+    private static long duration(PlanSettings metadata, String key, long defaultValue)
             throws BadClauseException {
         String text = metadata.text(key);
-        return text == null ? absent : Quantities.durationMs(key, text);
+        return text == null ? defaultValue : QuantityParser.durationMs(key, text);
     }
 
     /// Only an explicit "no" opens a route, never a misspelled "yes".
@@ -290,7 +290,7 @@ public final class RouterBuilder {
         if (token != null && !isOpen(metadata)) {
             filters.add(token);
         }
-        for (Clause clause : order(plan, definition)) {
+        for (Clause clause : filterOrder(plan, definition)) {
             RouteFilter filter = filter(clause, definition.id());
             if (filter != null) {
                 filters.add(filter);
@@ -306,10 +306,10 @@ public final class RouterBuilder {
     /// them. The others alternate by position, as in Spring Cloud Gateway: the first default
     /// filter, the route's first, the second default filter. Those that choose another address
     /// come last.
-    public static List<Clause> order(RoutePlan plan, RouteDefinition definition) {
+    public static List<Clause> filterOrder(RoutePlan plan, RouteDefinition definition) {
         List<Clause> defaults = plan.defaultFilters();
         int guarded = defaults.size();
-        while (guarded > 0 && !Filters.isGuard(defaults.get(guarded - 1))) {
+        while (guarded > 0 && !FilterFactory.isGuard(defaults.get(guarded - 1))) {
             guarded--;
         }
         int early = earlyFilters(defaults.subList(0, guarded), definition.filters());
@@ -328,24 +328,24 @@ public final class RouterBuilder {
                 sorted.add(definition.filters().get(i));
             }
         }
-        sorted.sort(Comparator.comparing(Filters::isLast));
+        sorted.sort(Comparator.comparing(FilterFactory::runsLast));
         return sorted;
     }
 
     /// Returns how many of a route's filters run before the last default guard: those up to its
     /// authentication, whose caller that guard may check. None of them serves a response, or
     /// changes the credentials that a default filter has yet to read.
-    private static int earlyFilters(List<Clause> guarded, List<Clause> own) {
+    private static int earlyFilters(List<Clause> guarded, List<Clause> routeCors) {
         int authenticated = guarded.size() - 1;
-        while (authenticated > 0 && !Filters.authenticates(guarded.get(authenticated))) {
+        while (authenticated > 0 && !FilterFactory.authenticates(guarded.get(authenticated))) {
             authenticated--;
         }
         int early = 0;
-        for (int i = 0; i < Math.min(own.size(), guarded.size() - 1); i++) {
-            Clause filter = own.get(i);
-            if (Filters.authenticates(filter)) {
+        for (int i = 0; i < Math.min(routeCors.size(), guarded.size() - 1); i++) {
+            Clause filter = routeCors.get(i);
+            if (FilterFactory.authenticates(filter)) {
                 early = i + 1;
-            } else if (Filters.responds(filter) || i < authenticated) {
+            } else if (FilterFactory.responds(filter) || i < authenticated) {
                 break;
             }
         }
@@ -354,9 +354,9 @@ public final class RouterBuilder {
 
     private @Nullable RouteFilter filter(Clause clause, String routeId) {
         try {
-            return Filters.of(clause, routeId, settings);
-        } catch (BadClauseException bad) {
-            problem(clause, routeId, bad);
+            return FilterFactory.of(clause, routeId, settings);
+        } catch (BadClauseException error) {
+            addProblem(clause, routeId, error);
             return null;
         }
     }

@@ -2,7 +2,7 @@ package io.mainstay.gateway.route;
 
 import io.mainstay.gateway.filter.PlanSettings;
 import io.mainstay.gateway.http.PathTokens;
-import io.mainstay.gateway.match.AntPaths;
+import io.mainstay.gateway.match.AntPathPredicate;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 
@@ -36,10 +36,10 @@ public final class ServiceLocator {
     private final List<Clause> filters;
 
     ServiceLocator(PlanSettings settings) {
-        boolean ofZuul = settings.flag(ZUUL_ENABLED, false);
-        zuul = ofZuul ? settings.below(ZUUL) : new PlanSettings(Map.of());
-        enabled = ofZuul || settings.flag("discovery.locator.enabled", false);
-        lowerCase = ofZuul || settings.flag("discovery.locator.lower-case-service-id", false);
+        boolean fromZuul = settings.flag(ZUUL_ENABLED, false);
+        zuul = fromZuul ? settings.withPrefix(ZUUL) : new PlanSettings(Map.of());
+        enabled = fromZuul || settings.flag("discovery.locator.enabled", false);
+        lowerCase = fromZuul || settings.flag("discovery.locator.lower-case-service-id", false);
         prefix = zuul.text("prefix", "");
         prefixTokens = PathTokens.of(prefix + "/");
         ignored =
@@ -72,13 +72,13 @@ public final class ServiceLocator {
                                         ? name.toLowerCase(Locale.ROOT)
                                         : name.toUpperCase(Locale.ROOT))
                         && name.matches("[\\w.-]+")
-                        && ignored.stream().noneMatch(one -> AntPaths.matchesWildcards(one, name));
+                        && ignored.stream().noneMatch(pattern -> AntPathPredicate.matchesWildcards(pattern, name));
         return valid ? name : null;
     }
 
     RouteDefinition definition(String service) {
-        TreeMap<String, String> metadata = new TreeMap<>(zuul.below("metadata").all());
-        metadata.putAll(zuul.below("services." + service).all());
+        TreeMap<String, String> metadata = new TreeMap<>(zuul.withPrefix("metadata").all());
+        metadata.putAll(zuul.withPrefix("services." + service).all());
         return new RouteDefinition(
                 service,
                 "lb://" + service,
@@ -94,7 +94,7 @@ public final class ServiceLocator {
                 ? List.of()
                 : Stream.concat(
                                 Stream.of("registered-service"),
-                                zuul.below("services").all().keySet().stream()
+                                zuul.withPrefix("services").all().keySet().stream()
                                         .map(key -> key.substring(0, key.lastIndexOf('.'))))
                         .distinct()
                         .map(this::definition)

@@ -1,6 +1,6 @@
 package io.mainstay.gateway.route;
 
-import io.mainstay.gateway.clause.Arguments;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.match.RoutePredicate;
 import io.mainstay.gateway.plan.Clause;
@@ -19,20 +19,20 @@ final class WeightGroups {
 
     /// Holds as soon as all routes were read.
     RoutePredicate of(Clause clause) throws BadClauseException {
-        Arguments args = Arguments.of(clause, "weight.group", "weight.weight");
+        ClauseArguments args = ClauseArguments.of(clause, "weight.group", "weight.weight");
         String group = args.text("weight.group", args.text("group", ""));
-        String own = args.text("weight.weight") == null ? "weight" : "weight.weight";
-        long weight = args.number(own, -1, 0, 1_000_000_000);
-        args.noOthers();
+        String weightArgument = args.text("weight.weight") == null ? "weight" : "weight.weight";
+        long weight = args.number(weightArgument, -1, 0, 1_000_000_000);
+        args.rejectUnknown();
         if (group.isEmpty() || weight < 0) {
             throw new BadClauseException("Weight needs a group and a weight: Weight=group1, 8");
         }
-        Group of = groups.computeIfAbsent(group, _ -> new Group());
-        long from = of.sum;
+        Group weights = groups.computeIfAbsent(group, _ -> new Group());
+        long from = weights.sum;
         long to = from + weight;
-        of.sum = to;
+        weights.sum = to;
         return request -> {
-            double drawn = request.lot() * of.sum;
+            double drawn = request.randomValue() * weights.sum;
             return drawn >= from && drawn < to;
         };
     }

@@ -26,7 +26,7 @@ import java.util.Map;
 /// Routes of the gateway, as a part of the node: in `meta`.
 public final class GatewayDomain implements Domain {
 
-    private static final Duration LOOKS = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     private static final Setting CONFIG =
             Setting.of(
@@ -38,7 +38,7 @@ public final class GatewayDomain implements Domain {
     private final GatewayMachine machine = new GatewayMachine();
     private final DomainContext context;
     private @Nullable GatewayService service;
-    private @Nullable Handle watch;
+    private @Nullable Handle pollTask;
 
     private GatewayDomain(DomainContext context) {
         this.context = context;
@@ -78,15 +78,15 @@ public final class GatewayDomain implements Domain {
                 .path(CONFIG.key())
                 .ifPresent(
                         path -> {
-                            WatchedFile file =
-                                    new WatchedFile(
+                            RouteFileWatcher watcher =
+                                    new RouteFileWatcher(
                                             new OperatorFile(path), started, System.getenv());
                             // Before the heads start: the port opens for its routes.
-                            file.look();
-                            watch =
+                            watcher.poll();
+                            pollTask =
                                     context.platform()
                                             .threads()
-                                            .every("route-file", LOOKS, file::look);
+                                            .every("route-file", POLL_INTERVAL, watcher::poll);
                         });
     }
 
@@ -96,15 +96,15 @@ public final class GatewayDomain implements Domain {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("routes", routes.size());
         fields.put(
-                "requests", routes.stream().mapToLong(route -> route.figures().requests()).sum());
-        fields.put("running", routes.stream().mapToLong(route -> route.figures().running()).sum());
+                "requests", routes.stream().mapToLong(route -> route.metrics().requests()).sum());
+        fields.put("running", routes.stream().mapToLong(route -> route.metrics().inFlight()).sum());
         return fields;
     }
 
     @Override
     public void close() {
-        if (watch != null) {
-            watch.close();
+        if (pollTask != null) {
+            pollTask.close();
         }
     }
 }

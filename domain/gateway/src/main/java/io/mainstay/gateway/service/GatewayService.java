@@ -4,18 +4,18 @@ import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.GatewayOutcome.Done;
 import io.mainstay.gateway.api.GatewayOutcome.Reason;
-import io.mainstay.gateway.api.GatewayOutcome.Refused;
+import io.mainstay.gateway.api.GatewayOutcome.Rejected;
 import io.mainstay.gateway.api.GatewayOutcome.Unknown;
-import io.mainstay.gateway.api.Version;
-import io.mainstay.gateway.caller.Clients;
+import io.mainstay.gateway.api.PlanVersion;
+import io.mainstay.gateway.caller.ClientCredentialStore;
 import io.mainstay.gateway.command.GatewayCommand;
-import io.mainstay.gateway.command.GatewayCommand.Note;
+import io.mainstay.gateway.command.GatewayCommand.AuditInfo;
 import io.mainstay.gateway.command.GatewayCommandCodec;
 import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
-import io.mainstay.gateway.route.Problem;
-import io.mainstay.gateway.route.RouteFigures;
+import io.mainstay.gateway.route.PlanProblem;
+import io.mainstay.gateway.route.RouteMetrics;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.gateway.route.RouterBuilder;
 import io.mainstay.gateway.state.GatewayMachine;
@@ -48,65 +48,65 @@ public final class GatewayService implements Gateway {
     /// Of changes that wait for the log.
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
-    private record Waiting(Done done, CompletableFuture<GatewayOutcome> answer) {}
+    private record PendingChange(Done done, CompletableFuture<GatewayOutcome> future) {}
 
     private final GatewayMachine machine;
     private final CommandBatcher<GatewayOutcome> commands;
     private final Threads threads;
-    private final Map<String, RouteFigures> figures = new ConcurrentHashMap<>();
+    private final Map<String, RouteMetrics> metrics = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger turns = new AtomicInteger();
+    private final Queue<PendingChange> pendingChanges = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger refreshRequests = new AtomicInteger();
     private volatile Router router;
 
     /// Revision that requests go by, or that cannot be used here. Of the refreshing thread.
-    private long shown;
+    private long activeRevision;
 
     private GatewayService(Threads threads, RaftGroup meta, GatewayMachine machine) {
         this.machine = machine;
         this.threads = threads;
         this.commands =
-                new CommandBatcher<>(meta, MachineId.ROUTES, MAX_PENDING_BYTES, new NoReply());
-        this.router = built(Version.FIRST, empty());
+                new CommandBatcher<>(meta, MachineId.ROUTES, MAX_PENDING_BYTES, new FailureOutcomes());
+        this.router = buildRouter(PlanVersion.INITIAL, emptyRouter());
     }
 
     /// @param meta the group that runs `machine`
     static GatewayService open(Threads threads, RaftGroup meta, GatewayMachine machine) {
         GatewayService service = new GatewayService(threads, meta, machine);
-        Version present = machine.versions().getLast();
-        service.router = service.built(present, service.router);
-        service.shown = present.revision();
-        machine.onChange(service::changed);
+        PlanVersion current = machine.versions().getLast();
+        service.router = service.buildRouter(current, service.router);
+        service.activeRevision = current.revision();
+        machine.onChange(service::scheduleRefresh);
         // What came in between.
-        service.changed();
+        service.scheduleRefresh();
         return service;
     }
 
-    private static Router empty() {
-        Router none = RouterBuilder.build(RoutePlan.EMPTY, 0, _ -> new RouteFigures()).router();
-        return io.mainstay.common.Check.present(none, "no routes cannot be used");
+    private static Router emptyRouter() {
+        Router emptyRouter = RouterBuilder.build(RoutePlan.EMPTY, 0, _ -> new RouteMetrics()).router();
+        return io.mainstay.common.Check.present(emptyRouter, "no routes cannot be used");
     }
 
     /// An earlier release may meet what it cannot read: requests go on as before then.
-    private Router built(Version version, Router before) {
+    private Router buildRouter(PlanVersion version, Router previous) {
         RouterBuilder.Result result =
-                RouterBuilder.load(version.plan(), version.revision(), this::figures);
+                RouterBuilder.load(version.plan(), version.revision(), this::metricsFor);
         Router ready = result.router();
         if (ready == null) {
             LOG.error(
                     "The routes of revision {} cannot be used here, those of revision {} stay: {}",
                     version.revision(),
-                    before.revision(),
-                    sentences(result.problems()));
-            return before;
+                    previous.revision(),
+                    messages(result.problems()));
+            return previous;
         }
         if (!result.problems().isEmpty()) {
             LOG.warn(
                     "The routes of revision {} have invalid values, which are ignored. Correct them and import the routes again: {}",
                     version.revision(),
-                    sentences(result.problems()));
+                    messages(result.problems()));
         }
-        figures.keySet()
+        metrics.keySet()
                 .retainAll(
                         version.plan().routes().stream()
                                 .map(RouteDefinition::id)
@@ -114,35 +114,35 @@ public final class GatewayService implements Gateway {
         return ready;
     }
 
-    private RouteFigures figures(String id) {
-        return figures.computeIfAbsent(id, _ -> new RouteFigures());
+    private RouteMetrics metricsFor(String id) {
+        return metrics.computeIfAbsent(id, _ -> new RouteMetrics());
     }
 
     /// On the log's apply thread: hands over.
-    private void changed() {
-        if (turns.getAndIncrement() == 0) {
+    private void scheduleRefresh() {
+        if (refreshRequests.getAndIncrement() == 0) {
             threads.startVirtual("routes", this::refresh);
         }
     }
 
     private void refresh() {
-        int merged;
+        int coalesced;
         do {
-            merged = turns.get();
-            Version present = machine.versions().getLast();
-            if (present.revision() != shown) {
-                router = built(present, router);
-                shown = present.revision();
+            coalesced = refreshRequests.get();
+            PlanVersion current = machine.versions().getLast();
+            if (current.revision() != activeRevision) {
+                router = buildRouter(current, router);
+                activeRevision = current.revision();
                 listeners.forEach(Runnable::run);
             }
-            waiting.removeIf(one -> answered(one, present.revision()));
-        } while (turns.addAndGet(-merged) != 0);
+            pendingChanges.removeIf(pending -> completeIfActive(pending, current.revision()));
+        } while (refreshRequests.addAndGet(-coalesced) != 0);
     }
 
-    private static boolean answered(Waiting one, long revision) {
-        boolean ready = one.done.version().revision() <= revision;
+    private static boolean completeIfActive(PendingChange pending, long revision) {
+        boolean ready = pending.done.version().revision() <= revision;
         if (ready) {
-            one.answer.complete(one.done);
+            pending.future.complete(pending.done);
         }
         return ready;
     }
@@ -153,7 +153,7 @@ public final class GatewayService implements Gateway {
     }
 
     @Override
-    public List<Version> versions() {
+    public List<PlanVersion> versions() {
         return machine.versions();
     }
 
@@ -163,37 +163,37 @@ public final class GatewayService implements Gateway {
     }
 
     @Override
-    public CompletableFuture<GatewayOutcome> replace(RoutePlan plan, long expected, Change change) {
-        RoutePlan kept =
+    public CompletableFuture<GatewayOutcome> replace(RoutePlan plan, long expectedRevision, ChangeInfo change) {
+        RoutePlan stored =
                 new RoutePlan(
-                        plan.defaultFilters(), Clients.sealed(plan.settings()), plan.routes());
-        return tried(kept, new GatewayCommand.Replace(note(change), expected, kept));
+                        plan.defaultFilters(), ClientCredentialStore.withHashedSecrets(plan.settings()), plan.routes());
+        return validateAndPropose(stored, new GatewayCommand.Replace(auditInfo(change), expectedRevision, stored));
     }
 
     @Override
-    public CompletableFuture<GatewayOutcome> put(RouteDefinition route, Change change) {
-        RoutePlan present = machine.versions().getLast().plan();
-        RoutePlan alone =
-                new RoutePlan(present.defaultFilters(), present.settings(), List.of(route));
-        return tried(alone, new GatewayCommand.Put(note(change), route));
+    public CompletableFuture<GatewayOutcome> put(RouteDefinition route, ChangeInfo change) {
+        RoutePlan current = machine.versions().getLast().plan();
+        RoutePlan singleRoutePlan =
+                new RoutePlan(current.defaultFilters(), current.settings(), List.of(route));
+        return validateAndPropose(singleRoutePlan, new GatewayCommand.Put(auditInfo(change), route));
     }
 
     @Override
-    public CompletableFuture<GatewayOutcome> remove(String id, Change change) {
-        return propose(new GatewayCommand.Remove(note(change), id));
+    public CompletableFuture<GatewayOutcome> remove(String id, ChangeInfo change) {
+        return propose(new GatewayCommand.Remove(auditInfo(change), id));
     }
 
     @Override
-    public CompletableFuture<GatewayOutcome> restore(long revision, Change change) {
-        return propose(new GatewayCommand.Restore(note(change), revision));
+    public CompletableFuture<GatewayOutcome> restore(long revision, ChangeInfo change) {
+        return propose(new GatewayCommand.Restore(auditInfo(change), revision));
     }
 
-    private static Note note(Change change) {
-        return new Note(change.by(), change.what(), change.digest());
+    private static AuditInfo auditInfo(ChangeInfo change) {
+        return new AuditInfo(change.author(), change.description(), change.digest());
     }
 
-    private CompletableFuture<GatewayOutcome> tried(RoutePlan plan, GatewayCommand command) {
-        CompletableFuture<GatewayOutcome> answer = new CompletableFuture<>();
+    private CompletableFuture<GatewayOutcome> validateAndPropose(RoutePlan plan, GatewayCommand command) {
+        CompletableFuture<GatewayOutcome> future = new CompletableFuture<>();
         threads.startVirtual(
                 "routes",
                 () -> {
@@ -201,41 +201,41 @@ public final class GatewayService implements Gateway {
                             PlanAdmission.check(
                                     plan, machine.versions(), Runtime.getRuntime().maxMemory());
                     if (!tooLarge.isEmpty()) {
-                        answer.complete(Refused.of(Reason.LIMIT, tooLarge));
+                        future.complete(Rejected.of(Reason.LIMIT, tooLarge));
                         return;
                     }
-                    List<Problem> problems = RouterBuilder.check(plan).problems();
+                    List<PlanProblem> problems = RouterBuilder.check(plan).problems();
                     if (problems.isEmpty()) {
-                        propose(command, answer);
+                        propose(command, future);
                     } else {
-                        answer.complete(new Refused(Reason.INVALID, sentences(problems)));
+                        future.complete(new Rejected(Reason.INVALID, messages(problems)));
                     }
                 });
-        return answer;
+        return future;
     }
 
-    private static List<String> sentences(List<Problem> problems) {
+    private static List<String> messages(List<PlanProblem> problems) {
         return problems.stream()
                 .map(
                         problem ->
                                 problem.routeId().isEmpty()
-                                        ? problem.sentence()
+                                        ? problem.message()
                                         : "route '%s': %s"
-                                                .formatted(problem.routeId(), problem.sentence()))
+                                                .formatted(problem.routeId(), problem.message()))
                 .toList();
     }
 
     private CompletableFuture<GatewayOutcome> propose(GatewayCommand command) {
-        CompletableFuture<GatewayOutcome> answer = new CompletableFuture<>();
-        propose(command, answer);
-        return answer;
+        CompletableFuture<GatewayOutcome> future = new CompletableFuture<>();
+        propose(command, future);
+        return future;
     }
 
-    private void propose(GatewayCommand command, CompletableFuture<GatewayOutcome> answer) {
+    private void propose(GatewayCommand command, CompletableFuture<GatewayOutcome> future) {
         ByteBuffer bytes = GatewayCommandCodec.encode(command);
         if (bytes.remaining() > GatewayLimits.MAX_CHANGE_BYTES) {
-            answer.complete(
-                    Refused.of(
+            future.complete(
+                    Rejected.of(
                             Reason.LIMIT,
                             "the change takes %,d bytes in the log, allowed: %,d"
                                     .formatted(bytes.remaining(), GatewayLimits.MAX_CHANGE_BYTES)));
@@ -247,19 +247,19 @@ public final class GatewayService implements Gateway {
                 false,
                 outcome -> {
                     if (outcome instanceof Done done) {
-                        waiting.add(new Waiting(done, answer));
-                        changed();
+                        pendingChanges.add(new PendingChange(done, future));
+                        scheduleRefresh();
                     } else {
-                        answer.complete(outcome);
+                        future.complete(outcome);
                     }
                 });
     }
 
-    private static final class NoReply implements FailureReplyFactory<GatewayOutcome> {
+    private static final class FailureOutcomes implements FailureReplyFactory<GatewayOutcome> {
 
         @Override
         public GatewayOutcome rejected(ProposalOutcome.Rejected refused) {
-            return Refused.of(Reason.UNAVAILABLE, refused.reason() + ": " + refused.message());
+            return Rejected.of(Reason.UNAVAILABLE, refused.reason() + ": " + refused.message());
         }
 
         @Override

@@ -1,6 +1,6 @@
 package io.mainstay.gateway.service;
 
-import io.mainstay.gateway.api.Version;
+import io.mainstay.gateway.api.PlanVersion;
 import io.mainstay.gateway.command.GatewayCommandCodec;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.GatewayLimits;
@@ -31,16 +31,16 @@ final class PlanAdmission {
     /// Returns the reason for a rejection, or "".
     ///
     /// @param versions the stored ones, the present one last
-    static String check(RoutePlan plan, List<Version> versions, long heapBytes) {
+    static String check(RoutePlan plan, List<PlanVersion> versions, long heapBytes) {
         long builtBytes =
                 BUILT_ROUTE_BYTES + plan.defaultFilters().size() * BUILT_DEFAULT_FILTER_BYTES;
         long added =
                 bytes(plan.settings())
                         + bytes(plan.defaultFilters())
                         + plan.routes().size() * builtBytes;
-        Set<RouteDefinition> present = new HashSet<>(versions.getLast().plan().routes());
+        Set<RouteDefinition> current = new HashSet<>(versions.getLast().plan().routes());
         for (RouteDefinition route : plan.routes()) {
-            added += present.contains(route) ? 0 : bytes(route);
+            added += current.contains(route) ? 0 : bytes(route);
         }
         long stored = storedBytes(versions);
         if (added > SMALL_BYTES && added + stored > heapBytes / 2) {
@@ -55,10 +55,10 @@ final class PlanAdmission {
     }
 
     /// Versions share the routes that did not change between them.
-    private static long storedBytes(List<Version> versions) {
+    private static long storedBytes(List<PlanVersion> versions) {
         Set<RouteDefinition> counted = Collections.newSetFromMap(new IdentityHashMap<>());
         long bytes = 0;
-        for (Version version : versions) {
+        for (PlanVersion version : versions) {
             bytes += bytes(version.plan().settings()) + bytes(version.plan().defaultFilters());
             for (RouteDefinition route : version.plan().routes()) {
                 bytes += counted.add(route) ? bytes(route) : 0;

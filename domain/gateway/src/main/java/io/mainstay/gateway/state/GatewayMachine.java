@@ -4,10 +4,10 @@ import io.mainstay.common.Check;
 import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.GatewayOutcome.Done;
 import io.mainstay.gateway.api.GatewayOutcome.Reason;
-import io.mainstay.gateway.api.GatewayOutcome.Refused;
-import io.mainstay.gateway.api.Version;
+import io.mainstay.gateway.api.GatewayOutcome.Rejected;
+import io.mainstay.gateway.api.PlanVersion;
 import io.mainstay.gateway.command.GatewayCommand;
-import io.mainstay.gateway.command.GatewayCommand.Note;
+import io.mainstay.gateway.command.GatewayCommand.AuditInfo;
 import io.mainstay.gateway.command.GatewayCommand.Put;
 import io.mainstay.gateway.command.GatewayCommand.Remove;
 import io.mainstay.gateway.command.GatewayCommand.Replace;
@@ -31,11 +31,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class GatewayMachine implements StateMachine<GatewayCommand, GatewayOutcome> {
 
     /// The oldest first.
-    private final ArrayDeque<Version> versions = new ArrayDeque<>(List.of(Version.FIRST));
+    private final ArrayDeque<PlanVersion> versions = new ArrayDeque<>(List.of(PlanVersion.INITIAL));
 
     private boolean changed;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private volatile List<Version> view = List.of(Version.FIRST);
+    private volatile List<PlanVersion> view = List.of(PlanVersion.INITIAL);
 
     /// `listener` runs on the apply thread after readers see a change: it must be quick.
     public void onChange(Runnable listener) {
@@ -58,55 +58,55 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
         RoutePlan plan = versions.getLast().plan();
         return Applied.of(
                 switch (command) {
-                    case Replace(Note note, long expected, RoutePlan wanted) ->
-                            expected >= 0 && expected != versions.getLast().revision()
-                                    ? Refused.of(
+                    case Replace(AuditInfo audit, long expectedRevision, RoutePlan newPlan) ->
+                            expectedRevision >= 0 && expectedRevision != versions.getLast().revision()
+                                    ? Rejected.of(
                                             Reason.CONFLICT,
                                             "the routes were changed meanwhile: this was made for revision %d, the present one is %d"
                                                     .formatted(
-                                                            expected,
+                                                            expectedRevision,
                                                             versions.getLast().revision()))
-                                    : put(offset, timeMs, note, PlanChange.sharing(plan, wanted));
+                                    : addVersion(offset, timeMs, audit, PlanDiff.reuseUnchangedRoutes(plan, newPlan));
                     case Put put ->
-                            put(offset, timeMs, put.note(), PlanChange.with(plan, put.route()));
-                    case Remove(Note note, String id) ->
-                            PlanChange.indexOf(plan, id) < 0
-                                    ? Refused.of(Reason.NOT_FOUND, "there is no route '" + id + "'")
-                                    : put(offset, timeMs, note, PlanChange.without(plan, id));
+                            addVersion(offset, timeMs, put.audit(), PlanDiff.withRoute(plan, put.route()));
+                    case Remove(AuditInfo audit, String id) ->
+                            PlanDiff.indexOf(plan, id) < 0
+                                    ? Rejected.of(Reason.NOT_FOUND, "there is no route '" + id + "'")
+                                    : addVersion(offset, timeMs, audit, PlanDiff.withoutRoute(plan, id));
                     case Restore restore -> restore(offset, timeMs, restore);
                 });
     }
 
     private GatewayOutcome restore(long offset, long timeMs, Restore restore) {
-        for (Version version : versions) {
+        for (PlanVersion version : versions) {
             if (version.revision() == restore.revision()) {
-                return put(offset, timeMs, restore.note(), version.plan());
+                return addVersion(offset, timeMs, restore.audit(), version.plan());
             }
         }
-        return Refused.of(
+        return Rejected.of(
                 Reason.NOT_FOUND, "there is no version " + restore.revision() + " of the routes");
     }
 
-    private GatewayOutcome put(long offset, long timeMs, Note note, RoutePlan plan) {
+    private GatewayOutcome addVersion(long offset, long timeMs, AuditInfo audit, RoutePlan plan) {
         if (plan.routes().size() > GatewayLimits.MAX_ROUTES) {
-            return Refused.of(
+            return Rejected.of(
                     Reason.LIMIT,
                     "%d routes, allowed: %d"
                             .formatted(plan.routes().size(), GatewayLimits.MAX_ROUTES));
         }
-        Version before = versions.getLast();
-        Version now = new Version(offset, timeMs, note.by(), note.what(), note.digest(), plan);
-        if (before.revision() == offset) {
+        PlanVersion previous = versions.getLast();
+        PlanVersion created = new PlanVersion(offset, timeMs, audit.author(), audit.description(), audit.digest(), plan);
+        if (previous.revision() == offset) {
             // Several commands of one entry: its offset names the last.
             versions.removeLast();
         }
-        versions.addLast(now);
+        versions.addLast(created);
         if (versions.size() > GatewayLimits.MAX_VERSIONS) {
             versions.removeFirst();
         }
         changed = true;
-        PlanChange change = PlanChange.between(before.plan(), plan);
-        return new Done(now, change.added(), change.changed(), change.removed());
+        PlanDiff change = PlanDiff.between(previous.plan(), plan);
+        return new Done(created, change.added(), change.changed(), change.removed());
     }
 
     @Override
@@ -120,27 +120,27 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
 
     @Override
     public void snapshot(SnapshotSink sink) {
-        sink.write(GatewaySnapshot.encode(new ArrayList<>(versions)));
+        sink.write(GatewaySnapshotCodec.encode(new ArrayList<>(versions)));
     }
 
     @Override
     public void restore(int version, ByteBuffer section) {
         FormatLevel.requireSupported(version);
         versions.clear();
-        versions.addAll(GatewaySnapshot.decode(section));
+        versions.addAll(GatewaySnapshotCodec.decode(section));
         Check.that(!versions.isEmpty(), "a snapshot without a version of the routes");
         changed = true;
     }
 
     @Override
     public int snapshotVersion() {
-        return GatewaySnapshot.VERSION;
+        return GatewaySnapshotCodec.VERSION;
     }
 
     /// FNV-1a of the snapshot.
     @Override
     public long digest() {
-        ByteBuffer bytes = GatewaySnapshot.encode(new ArrayList<>(versions));
+        ByteBuffer bytes = GatewaySnapshotCodec.encode(new ArrayList<>(versions));
         long digest = 0xcbf29ce484222325L;
         while (bytes.hasRemaining()) {
             digest = (digest ^ (bytes.get() & 0xff)) * 0x100000001b3L;
@@ -149,7 +149,7 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
     }
 
     /// The oldest first, the present one last; never empty.
-    public List<Version> versions() {
+    public List<PlanVersion> versions() {
         return view;
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 /// @param algorithms `alg` must be one of them; empty: any that is implemented
 /// @param scopes all must be among `scope` or `scp`
 public record TokenRule(
-        String keys,
+        String keySource,
         String issuer,
         List<String> audiences,
         List<String> algorithms,

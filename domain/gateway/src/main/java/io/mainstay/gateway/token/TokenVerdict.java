@@ -6,13 +6,13 @@ import io.mainstay.gateway.caller.Caller;
 public sealed interface TokenVerdict {
 
     /// @param caller `sub`, and what else the token says
-    record Good(Caller caller) implements TokenVerdict {}
+    record Valid(Caller caller) implements TokenVerdict {}
 
     /// Nobody, or not who they say.
-    record Bad(String why) implements TokenVerdict {}
+    record Invalid(String reason) implements TokenVerdict {}
 
     /// Known, and not allowed.
-    record Forbidden(String why) implements TokenVerdict {}
+    record Forbidden(String reason) implements TokenVerdict {}
 
     /// The key that signed it is not known yet.
     record UnknownKey() implements TokenVerdict {}

@@ -2,7 +2,7 @@ package io.mainstay.gateway.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.gateway.file.RouteFile.Reading;
+import io.mainstay.gateway.file.RouteFileReader.ReadResult;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
 import io.mainstay.gateway.route.ServiceLocator;
@@ -15,7 +15,7 @@ import java.util.Map;
 /// `route import --add` checks a file together with the present routes, and loses none of them.
 class AddedFilesTest {
 
-    private static final RoutePlan PRESENT =
+    private static final RoutePlan CURRENT =
             add(
                             RoutePlan.EMPTY,
                             """
@@ -26,15 +26,15 @@ class AddedFilesTest {
                             """)
                     .plan();
 
-    private static Reading add(RoutePlan present, String yaml) {
-        return RouteFile.read("more.yml", yaml.getBytes(StandardCharsets.UTF_8), Map.of(), present);
+    private static ReadResult add(RoutePlan current, String yaml) {
+        return RouteFileReader.read("more.yml", yaml.getBytes(StandardCharsets.UTF_8), Map.of(), current);
     }
 
     @Test
-    void aRouteMayUseThePresentClients() {
-        Reading reading =
+    void aRouteMayUseTheExistingClients() {
+        ReadResult reading =
                 add(
-                        PRESENT,
+                        CURRENT,
                         "spring.cloud.gateway.routes: [{id: b, uri: 'lb://b', filters: [RequireClient]}]");
 
         assertThat(reading.problems()).isEmpty();
@@ -48,9 +48,9 @@ class AddedFilesTest {
     void defaultFiltersDoNotDropAGuard() {
         String filters = "spring.cloud.gateway.default-filters: ";
 
-        assertThat(add(PRESENT, filters + "SecureHeaders").problems().toString())
+        assertThat(add(CURRENT, filters + "SecureHeaders").problems().toString())
                 .contains("remove RequireClient");
-        assertThat(add(PRESENT, filters + "RequireClient, SecureHeaders").plan().defaultFilters())
+        assertThat(add(CURRENT, filters + "RequireClient, SecureHeaders").plan().defaultFilters())
                 .hasSize(2);
     }
 
@@ -58,10 +58,10 @@ class AddedFilesTest {
     void aRouteWithoutAnIdReplacesNoOtherRoute() {
         String routes = "spring.cloud.gateway.routes: ";
 
-        assertThat(add(PRESENT, routes + "[{uri: 'lb://b'}]").problems().toString())
+        assertThat(add(CURRENT, routes + "[{uri: 'lb://b'}]").problems().toString())
                 .contains("route-1");
-        assertThat(add(PRESENT, routes + "[{uri: 'lb://a'}]").plan()).isEqualTo(PRESENT);
-        assertThat(add(PRESENT, routes + "[{id: route-1, uri: 'lb://b'}]").problems()).isEmpty();
+        assertThat(add(CURRENT, routes + "[{uri: 'lb://a'}]").plan()).isEqualTo(CURRENT);
+        assertThat(add(CURRENT, routes + "[{id: route-1, uri: 'lb://b'}]").problems()).isEmpty();
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.mainstay.gateway.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.gateway.file.RouteFile.Reading;
+import io.mainstay.gateway.file.RouteFileReader.ReadResult;
 import io.mainstay.gateway.plan.RoutePlan;
 
 import org.junit.jupiter.api.Test;
@@ -20,8 +20,8 @@ class RejectedFilesTest {
 
     private static final String ROUTE = "spring.cloud.gateway.routes: [{id: a, uri: 'lb://a'}]\n";
 
-    private static Reading read(String name, String text, Map<String, String> variables) {
-        return RouteFile.read(name, text.getBytes(StandardCharsets.UTF_8), variables);
+    private static ReadResult read(String name, String text, Map<String, String> variables) {
+        return RouteFileReader.read(name, text.getBytes(StandardCharsets.UTF_8), variables);
     }
 
     private static String problems(String yaml) {
@@ -65,7 +65,7 @@ class RejectedFilesTest {
 
     @Test
     void harmlessKeysNeedNoValueForTheirPlaceholders() {
-        Reading reading =
+        ReadResult reading =
                 read(
                         "gw.yml",
                         ROUTE
@@ -177,7 +177,7 @@ class RejectedFilesTest {
     }
 
     @Test
-    void aProfileThatDecidesNeedsAValue() {
+    void aProfileThatSelectsDocumentsMustBeResolvable() {
         String text =
                 "spring.profiles.active: @env@\n"
                         + ROUTE
@@ -193,9 +193,9 @@ class RejectedFilesTest {
     @Test
     void settingsAloneCanBeAddedButReplaceNothing() {
         byte[] file = "spring.cloud.gateway.load.shed: low".getBytes(StandardCharsets.UTF_8);
-        assertThat(RouteFile.read("a.yml", file, Map.of(), RoutePlan.EMPTY).plan().settings())
+        assertThat(RouteFileReader.read("a.yml", file, Map.of(), RoutePlan.EMPTY).plan().settings())
                 .isEqualTo(Map.of("load.shed", "low"));
-        assertThat(RouteFile.read("a.yml", file, Map.of()).problems()).hasSize(1);
+        assertThat(RouteFileReader.read("a.yml", file, Map.of()).problems()).hasSize(1);
     }
 
     @Test
@@ -244,7 +244,7 @@ class RejectedFilesTest {
                 char other = alphabet.charAt(random.nextInt(alphabet.length()));
                 text.replace(at, at + random.nextInt(3), String.valueOf(other));
             }
-            Reading reading = read(file.name(), text.toString(), Map.of());
+            ReadResult reading = read(file.name(), text.toString(), Map.of());
             assertThat(reading.problems().isEmpty())
                     .as("%s", text)
                     .isNotEqualTo(reading.plan().isEmpty());

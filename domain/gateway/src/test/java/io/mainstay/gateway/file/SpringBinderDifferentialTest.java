@@ -2,7 +2,7 @@ package io.mainstay.gateway.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.gateway.file.RouteFile.Reading;
+import io.mainstay.gateway.file.RouteFileReader.ReadResult;
 import io.mainstay.gateway.filter.PlanSettings;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
@@ -163,7 +163,7 @@ public class SpringBinderDifferentialTest {
     }
 
     private static List<Object> boundByGateway(Path file) throws IOException {
-        Reading reading = RouteFile.read(file.toString(), Files.readAllBytes(file), Map.of());
+        ReadResult reading = RouteFileReader.read(file.toString(), Files.readAllBytes(file), Map.of());
         if (!reading.problems().isEmpty()) {
             return List.of(reading.problems());
         }

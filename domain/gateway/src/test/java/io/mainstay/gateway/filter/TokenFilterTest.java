@@ -2,11 +2,11 @@ package io.mainstay.gateway.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.gateway.Requests;
+import io.mainstay.gateway.TestRequests;
 import io.mainstay.gateway.caller.Caller;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.plan.Clause;
-import io.mainstay.gateway.token.TokenCheck;
+import io.mainstay.gateway.token.TokenValidator;
 import io.mainstay.gateway.token.TokenRule;
 import io.mainstay.gateway.token.TokenVerdict;
 
@@ -20,12 +20,12 @@ class TokenFilterTest {
 
     private final CompletableFuture<Boolean> fetch = new CompletableFuture<>();
 
-    private final TokenCheck keys =
-            new TokenCheck() {
+    private final TokenValidator keys =
+            new TokenValidator() {
                 @Override
                 public TokenVerdict check(String token, TokenRule rule, long nowMs) {
                     return fetch.getNow(false)
-                            ? new TokenVerdict.Good(new Caller("ann", Map.of()))
+                            ? new TokenVerdict.Valid(new Caller("ann", Map.of()))
                             : new TokenVerdict.UnknownKey();
                 }
 
@@ -35,27 +35,27 @@ class TokenFilterTest {
                 }
             };
 
-    private final Call call =
-            new Call(
-                    Requests.of("GET", "/", "Authorization", "Bearer a.b.c"),
+    private final FilterContext context =
+            new FilterContext(
+                    TestRequests.of("GET", "/", "Authorization", "Bearer a.b.c"),
                     "orders",
-                    new Means(null, null, keys, null, null),
-                    WholeBody.NONE);
+                    new FilterServices(null, null, keys, null, null),
+                    RequestBodyAccess.NONE);
 
-    private Answer afterFetch(boolean hasKey) throws BadClauseException {
+    private DirectResponse afterFetch(boolean hasKey) throws BadClauseException {
         TokenFilter filter = TokenFilter.of(Clause.of("RequireToken=https://issuer.test/keys"));
-        assertThat(filter.before(call)).isNull();
-        assertThat((Object) call.awaited()).isSameAs(fetch);
+        assertThat(filter.before(context)).isNull();
+        assertThat((Object) context.takeAwaited()).isSameAs(fetch);
         fetch.complete(hasKey);
-        Answer answer = filter.before(call);
-        assertThat((Object) call.awaited()).isNull();
-        return answer;
+        DirectResponse response = filter.before(context);
+        assertThat((Object) context.takeAwaited()).isNull();
+        return response;
     }
 
     @Test
     void aTokenWithARotatedKeyPasses() throws BadClauseException {
         assertThat(afterFetch(true)).isNull();
-        assertThat(call.caller().name()).isEqualTo("ann");
+        assertThat(context.caller().name()).isEqualTo("ann");
     }
 
     @Test

@@ -17,22 +17,22 @@ class HostPatternTest {
     private static final String[] NAMES = {"shop", "example", "a", "abc", "com:8080", "xyz"};
 
     @Test
-    void fitsWhatSpringsMatcherFits() throws Exception {
+    void matchesLikeSpringsAntPathMatcher() throws Exception {
         Random random = new Random(11);
-        AntPathMatcher truth = new AntPathMatcher(".");
+        AntPathMatcher reference = new AntPathMatcher(".");
         int fitting = 0;
         for (int i = 0; i < 40_000; i++) {
             String pattern = joined(LABELS, random);
             String host = joined(NAMES, random);
             Map<String, String> captured = HostPattern.of(pattern).match(host);
-            boolean fits = truth.match(pattern, host);
-            assertThat(captured != null).as("%s and %s", pattern, host).isEqualTo(fits);
-            if (fits && !pattern.contains("**")) {
+            boolean matches = reference.match(pattern, host);
+            assertThat(captured != null).as("%s and %s", pattern, host).isEqualTo(matches);
+            if (matches && !pattern.contains("**")) {
                 assertThat(captured)
                         .as("%s and %s", pattern, host)
-                        .isEqualTo(truth.extractUriTemplateVariables(pattern, host));
+                        .isEqualTo(reference.extractUriTemplateVariables(pattern, host));
             }
-            fitting += fits ? 1 : 0;
+            fitting += matches ? 1 : 0;
         }
         assertThat(fitting).isGreaterThan(2_000);
     }
@@ -46,7 +46,7 @@ class HostPatternTest {
     }
 
     @Test
-    void capitalsDoNotMatter() throws Exception {
+    void matchingIsCaseInsensitive() throws Exception {
         assertThat(HostPattern.of("**.Shop.example").match("WWW.shop.EXAMPLE")).isNotNull();
     }
 }

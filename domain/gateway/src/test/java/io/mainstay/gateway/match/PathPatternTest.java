@@ -42,7 +42,7 @@ class PathPatternTest {
     };
 
     @Test
-    void fitsWhatSpringsPatternsFit() throws Exception {
+    void matchesLikeSpringsPathPattern() throws Exception {
         Random random = new Random(7);
         PathPatternParser parser = new PathPatternParser();
         int fitting = 0;
@@ -66,16 +66,16 @@ class PathPatternTest {
         assertThat(fitting).isGreaterThan(2_000);
     }
 
-    private static String joined(String[] parts, int most, Random random) {
+    private static String joined(String[] parts, int max, Random random) {
         StringBuilder text = new StringBuilder();
-        for (int left = 1 + random.nextInt(most); left > 0; left--) {
+        for (int left = 1 + random.nextInt(max); left > 0; left--) {
             text.append(parts[random.nextInt(parts.length)]);
         }
         return text.toString();
     }
 
     @Test
-    void whatIsNoPatternIsRefusedWithAReason() {
+    void invalidPatternsAreRejectedWithAReason() {
         assertThatThrownBy(() -> PathPattern.of("/a/{x"))
                 .isInstanceOf(BadClauseException.class)
                 .hasMessageContaining("a { has no }");

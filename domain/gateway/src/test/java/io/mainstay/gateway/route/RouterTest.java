@@ -2,8 +2,8 @@ package io.mainstay.gateway.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.gateway.Requests;
-import io.mainstay.gateway.http.Request;
+import io.mainstay.gateway.TestRequests;
+import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
@@ -37,7 +37,7 @@ class RouterTest {
                 RouterBuilder.build(
                         new RoutePlan(List.of(), new TreeMap<>(settings), routes),
                         1,
-                        _ -> new RouteFigures());
+                        _ -> new RouteMetrics());
         assertThat(result.problems()).isEmpty();
         return result.router();
     }
@@ -65,21 +65,21 @@ class RouterTest {
                                         "key-resolvers.principalResolver", "user")),
                         List.of(legacy, route("other", 0)));
 
-        RouterBuilder.Result loaded = RouterBuilder.load(plan, 1, _ -> new RouteFigures());
+        RouterBuilder.Result loaded = RouterBuilder.load(plan, 1, _ -> new RouteMetrics());
 
         assertThat(RouterBuilder.check(plan).router()).isNull();
         assertThat(loaded.problems())
-                .extracting(Problem::routeId)
+                .extracting(PlanProblem::routeId)
                 .containsExactly("legacy", "legacy");
-        Route route = loaded.router().route(Requests.of("GET", "/legacy"));
+        Route route = loaded.router().route(TestRequests.of("GET", "/legacy"));
         assertThat(route.id()).isEqualTo("legacy");
         assertThat(route.balance().servers()).isEmpty();
         assertThat(route.filters()).hasSize(1);
-        assertThat(id(loaded.router().route(Requests.of("GET", "/")))).isEqualTo("other");
+        assertThat(id(loaded.router().route(TestRequests.of("GET", "/")))).isEqualTo("other");
     }
 
     @Test
-    void theIndexFindsWhatASearchThroughAllFinds() {
+    void theIndexAgreesWithALinearScan() {
         Random random = new Random(3);
         String[] paths = {
             "/a/**", "/a/b", "/a/{x}", "/**", "/b/**", "/a/b/**", "/{x}/b", "/b,/a/b"
@@ -104,8 +104,8 @@ class RouterTest {
             }
             Router router = router(routes);
             for (int i = 0; i < 20; i++) {
-                Request request =
-                        Requests.of(
+                GatewayRequest request =
+                        TestRequests.of(
                                 random.nextBoolean() ? "GET" : "POST",
                                 targets[random.nextInt(targets.length)],
                                 "Host",
@@ -128,7 +128,7 @@ class RouterTest {
     }
 
     @Test
-    void weightedRoutesShareAsTheirWeightsSay() {
+    void weightedRoutesSplitTrafficByWeight() {
         Router router =
                 router(
                         List.of(
@@ -136,43 +136,43 @@ class RouterTest {
                                 route("canary", 0, "Path=/**", "Weight=g, 2")));
         Map<String, Integer> counts = new HashMap<>();
         for (int i = 0; i < 1_000; i++) {
-            Request request = Requests.of("GET", "/x");
-            request.lot(i / 1_000.0);
+            GatewayRequest request = TestRequests.of("GET", "/x");
+            request.randomValue(i / 1_000.0);
             counts.merge(id(router.route(request)), 1, Integer::sum);
         }
         assertThat(counts).isEqualTo(Map.of("stable", 800, "canary", 200));
     }
 
     @Test
-    void whatAPatternCapturedOfAnotherRouteIsForgotten() {
+    void variablesCapturedByANonMatchingRouteAreDiscarded() {
         Router router =
                 router(
                         List.of(
                                 route("first", 0, "Path=/{a}/x", "Method=POST"),
                                 route("second", 0, "Path=/{b}/x")));
-        Request request = Requests.of("GET", "/v/x");
+        GatewayRequest request = TestRequests.of("GET", "/v/x");
         assertThat(id(router.route(request))).isEqualTo("second");
         assertThat(request.variables()).isEqualTo(Map.of("b", "v"));
     }
 
     @Test
-    void aVersionIsFoundWhereTheSettingsSay() {
+    void apiVersionIsReadFromTheConfiguredSource() {
         List<RouteDefinition> routes =
                 List.of(
                         route("old", 0, "Version=1.1"),
                         route("two", 0, "Version=2+"),
                         route("rest", 0));
         Router byHeader = router(Map.of("apiversion.use.header", "X-API-Version"), routes);
-        assertThat(id(byHeader.route(Requests.of("GET", "/", "X-API-Version", "v1.1.0"))))
+        assertThat(id(byHeader.route(TestRequests.of("GET", "/", "X-API-Version", "v1.1.0"))))
                 .isEqualTo("old");
-        assertThat(id(byHeader.route(Requests.of("GET", "/", "X-API-Version", "10.0"))))
+        assertThat(id(byHeader.route(TestRequests.of("GET", "/", "X-API-Version", "10.0"))))
                 .isEqualTo("two");
         for (String other : List.of("1.10", "1.9.9", "new", "")) {
-            assertThat(id(byHeader.route(Requests.of("GET", "/", "X-API-Version", other))))
+            assertThat(id(byHeader.route(TestRequests.of("GET", "/", "X-API-Version", other))))
                     .as(other)
                     .isEqualTo("rest");
         }
-        assertThat(id(byHeader.route(Requests.of("GET", "/")))).isEqualTo("rest");
+        assertThat(id(byHeader.route(TestRequests.of("GET", "/")))).isEqualTo("rest");
 
         Router elsewhere =
                 router(
@@ -184,19 +184,19 @@ class RouterTest {
                                 "apiversion.default",
                                 "1.1"),
                         routes);
-        assertThat(id(elsewhere.route(Requests.of("GET", "/?version=2")))).isEqualTo("two");
+        assertThat(id(elsewhere.route(TestRequests.of("GET", "/?version=2")))).isEqualTo("two");
         assertThat(
                         id(
                                 elsewhere.route(
-                                        Requests.of(
+                                        TestRequests.of(
                                                 "GET",
                                                 "/",
                                                 "Accept",
                                                 "text/html, application/vnd.shop-a+json; v=3"))))
                 .isEqualTo("two");
-        assertThat(id(elsewhere.route(Requests.of("GET", "/")))).isEqualTo("old");
+        assertThat(id(elsewhere.route(TestRequests.of("GET", "/")))).isEqualTo("old");
         Router byPath = router(Map.of("apiversion.use.path-segment", "1"), routes);
-        assertThat(id(byPath.route(Requests.of("GET", "/api/v2/orders")))).isEqualTo("two");
-        assertThat(id(byPath.route(Requests.of("GET", "/api")))).isEqualTo("rest");
+        assertThat(id(byPath.route(TestRequests.of("GET", "/api/v2/orders")))).isEqualTo("two");
+        assertThat(id(byPath.route(TestRequests.of("GET", "/api")))).isEqualTo("rest");
     }
 }

@@ -2,9 +2,9 @@ package io.mainstay.gateway.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.gateway.api.Version;
+import io.mainstay.gateway.api.PlanVersion;
 import io.mainstay.gateway.command.GatewayCommand;
-import io.mainstay.gateway.command.GatewayCommand.Note;
+import io.mainstay.gateway.command.GatewayCommand.AuditInfo;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
@@ -45,7 +45,7 @@ class PlanAdmissionTest {
         if (!PlanAdmission.check(plan, machine.versions(), HEAP_BYTES).isEmpty()) {
             return false;
         }
-        machine.apply(++offset, 0, new GatewayCommand.Replace(new Note("", "", ""), -1, plan));
+        machine.apply(++offset, 0, new GatewayCommand.Replace(new AuditInfo("", "", ""), -1, plan));
         machine.publish(offset);
         return true;
     }
@@ -68,7 +68,7 @@ class PlanAdmissionTest {
     void aPlanThatCannotBeDecodedIsRejectedOnAnyHeap() {
         RoutePlan plan = plan(64, "http://a/" + "x".repeat(1 << 20));
 
-        assertThat(PlanAdmission.check(plan, List.of(Version.FIRST), Long.MAX_VALUE))
+        assertThat(PlanAdmission.check(plan, List.of(PlanVersion.INITIAL), Long.MAX_VALUE))
                 .contains("allowed: less than");
     }
 }

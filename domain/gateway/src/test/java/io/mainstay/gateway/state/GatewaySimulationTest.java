@@ -1,7 +1,7 @@
 package io.mainstay.gateway.state;
 
 import io.mainstay.gateway.command.GatewayCommand;
-import io.mainstay.gateway.command.GatewayCommand.Note;
+import io.mainstay.gateway.command.GatewayCommand.AuditInfo;
 import io.mainstay.gateway.command.GatewayCommandCodec;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
@@ -24,14 +24,14 @@ import java.util.random.RandomGenerator;
 class GatewaySimulationTest {
 
     @Test
-    void threeMembersAgreeUnderEveryFault() {
+    void threeReplicasAgreeUnderEveryFault() {
         SimulationRunner.run(
                 "domain/gateway GatewaySimulationTest#threeMembersAgreeUnderEveryFault",
                 3,
-                Changes::new);
+                RouteChangeWorkload::new);
     }
 
-    private static final class Changes implements SimWorkload {
+    private static final class RouteChangeWorkload implements SimWorkload {
 
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {
@@ -52,7 +52,7 @@ class GatewaySimulationTest {
         }
 
         private static GatewayCommand change(long number, RandomGenerator random) {
-            Note note = new Note("u" + random.nextInt(3), "change " + number, "");
+            AuditInfo note = new AuditInfo("u" + random.nextInt(3), "change " + number, "");
             return switch (random.nextInt(6)) {
                 case 0 -> new GatewayCommand.Remove(note, "r" + random.nextInt(6));
                 case 1 -> new GatewayCommand.Restore(note, random.nextLong(500));

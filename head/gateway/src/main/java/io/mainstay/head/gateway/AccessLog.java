@@ -6,26 +6,26 @@ import org.slf4j.LoggerFactory;
 /// A line for each request, if that is turned on. Queries and headers are not in it: they may hold secrets.
 ///
 /// @param on `gateway.access-log`
-record AccessLog(boolean on) {
+record AccessLog(boolean enabled) {
 
     private static final Logger LOG = LoggerFactory.getLogger("gateway.access");
 
-    void note(
+    void log(
             String client,
             String method,
             String path,
             int status,
-            long tookNanos,
+            long durationNanos,
             String route,
             String instance) {
-        if (on) {
+        if (enabled) {
             LOG.info(
                     "{} {} {} {} {} us {} {}",
                     client,
                     method,
                     path,
                     status,
-                    tookNanos / 1_000,
+                    durationNanos / 1_000,
                     route.isEmpty() ? "-" : route,
                     instance.isEmpty() ? "-" : instance);
         }

@@ -1,7 +1,7 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.gateway.filter.Answer;
-import io.mainstay.head.gateway.upstream.Failure;
+import io.mainstay.gateway.filter.DirectResponse;
+import io.mainstay.head.gateway.upstream.UpstreamFailure;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,20 +12,20 @@ final class GatewayErrors {
 
     /// @param code for programs
     /// @param routeId `null`: there is none
-    static Answer of(int status, String code, String message, @Nullable String routeId) {
-        return Answer.told(status, code, message, routeId == null ? "" : routeId);
+    static DirectResponse of(int status, String code, String message, @Nullable String routeId) {
+        return DirectResponse.error(status, code, message, routeId == null ? "" : routeId);
     }
 
-    static Answer noRoute(String method, String path) {
+    static DirectResponse noRoute(String method, String path) {
         return of(404, "no-route", "no route fits " + method + " " + path, null);
     }
 
     /// @param who the service and its instance, as far as one was asked
-    static Answer of(Failure failure, String who, String routeId) {
+    static DirectResponse of(UpstreamFailure failure, String target, String routeId) {
         return of(
                 failure.cause().status(),
                 failure.cause().code(),
-                who + " " + failure.sentence(),
+                target + " " + failure.message(),
                 routeId);
     }
 }

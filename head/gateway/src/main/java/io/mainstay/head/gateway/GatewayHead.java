@@ -3,19 +3,19 @@ package io.mainstay.head.gateway;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.gateway.api.Gateway;
-import io.mainstay.gateway.filter.Leases;
-import io.mainstay.gateway.filter.Limits;
-import io.mainstay.gateway.filter.Means;
-import io.mainstay.gateway.filter.Rooms;
+import io.mainstay.gateway.filter.TokenLeaseCache;
+import io.mainstay.gateway.filter.LocalRateLimiter;
+import io.mainstay.gateway.filter.FilterServices;
+import io.mainstay.gateway.filter.BulkheadRegistry;
 import io.mainstay.gateway.filter.TokenFilter;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.gateway.upstream.Balancer;
-import io.mainstay.head.gateway.upstream.TargetGuard;
-import io.mainstay.head.gateway.upstream.Upstreams;
+import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
+import io.mainstay.head.gateway.upstream.UpstreamAddressGuard;
+import io.mainstay.head.gateway.upstream.UpstreamConnectionPool;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
@@ -36,87 +36,87 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class GatewayHead implements Head {
 
     private static final Logger LOG = LoggerFactory.getLogger(GatewayHead.class);
-    private static final Duration LOOKS = Duration.ofSeconds(5);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
     private final HeadContext context;
     private final Gateway gateway;
-    private final FetchedKeys keys;
-    private final Shared shared;
-    private final TcpServer<ClientConnection> server;
-    private final Loops loops;
+    private final JwksCache jwks;
+    private final GatewayResources resources;
+    private final TcpServer<Http1ClientConnection> server;
+    private final EventLoopResourceRegistry loops;
     private final List<Endpoint> endpoints = new CopyOnWriteArrayList<>();
-    private final Certificates certificates;
-    private final ServiceTls services;
-    private final Handle watch;
+    private final SniCertificateStore certificates;
+    private final UpstreamTlsContextCache upstreamTls;
+    private final Handle periodicTask;
     private boolean closed;
 
-    private GatewayHead(HeadContext context, int mostClients) {
+    private GatewayHead(HeadContext context, int maxClients) {
         this.context = context;
         this.gateway = context.services().get(Gateway.class);
         var clock = context.platform().clock();
-        this.keys = new FetchedKeys(context.platform().threads(), clock);
-        this.services =
-                new ServiceTls(
+        this.jwks = new JwksCache(context.platform().threads(), clock);
+        this.upstreamTls =
+                new UpstreamTlsContextCache(
                         file(context, GatewayHeadFactory.SERVICE_CA),
                         file(context, GatewayHeadFactory.SERVICE_CERTIFICATES));
-        this.shared =
-                new Shared(
+        this.resources =
+                new GatewayResources(
                         gateway,
-                        balancer(context),
-                        new Means(
-                                new Limits(clock),
-                                new Leases(
-                                        new StoredBudgets(
+                        createBalancer(context),
+                        new FilterServices(
+                                new LocalRateLimiter(clock),
+                                new TokenLeaseCache(
+                                        new ZnodeTokenBucketStore(
                                                 context.services().get(Coordination.class), clock),
                                         clock),
-                                keys,
-                                new StoredReplies(
+                                jwks,
+                                new ZnodeIdempotencyStore(
                                         context.services().get(Coordination.class), clock),
-                                new Rooms()),
-                        new Breakers(clock),
-                        new AnswerCache(clock),
-                        Upstreams.Shared.of(
+                                new BulkheadRegistry()),
+                        new CircuitBreakerRegistry(clock),
+                        new ResponseCache(clock),
+                        UpstreamConnectionPool.Context.of(
                                 context.platform().threads(),
-                                TargetGuard.of(context.endpoints(), context.loopback()),
+                                UpstreamAddressGuard.of(context.endpoints(), context.loopback()),
                                 clock,
-                                services::context),
+                                upstreamTls::context),
                         new AtomicInteger(),
                         new AtomicInteger(),
                         new AccessLog(context.settings().isOn(GatewayHeadFactory.ACCESS_LOG.key())),
                         clock);
-        this.loops = new Loops(shared.upstreams(), context.platform().random());
-        this.server = new TcpServer<>("gateway", new TcpLimits(mostClients, Duration.ZERO));
+        this.loops = new EventLoopResourceRegistry(resources.poolContext(), context.platform().random());
+        this.server = new TcpServer<>("gateway", new TcpLimits(maxClients, Duration.ZERO));
         this.certificates =
-                new Certificates(
+                new SniCertificateStore(
                         context.tls(),
-                        context.settings().path(Certificates.KEY).orElse(null),
+                        context.settings().path(SniCertificateStore.KEY).orElse(null),
                         file(context, GatewayHeadFactory.CLIENT_CA),
                         file(context, GatewayHeadFactory.CLIENT_REVOKED));
-        this.watch = context.platform().threads().every("gateway-look", LOOKS, this::look);
+        this.periodicTask = context.platform().threads().every("gateway-look", CHECK_INTERVAL, this::runPeriodicTasks);
     }
 
-    private void look() {
-        server.each(ClientConnection::look);
-        certificates.look();
-        services.look();
-        connectAhead();
+    private void runPeriodicTasks() {
+        server.each(Http1ClientConnection::checkTimeouts);
+        certificates.reload();
+        upstreamTls.evictChanged();
+        preconnect();
     }
 
     /// For routes that want it: the first request then finds a connection.
-    private void connectAhead() {
-        List<Route> routes = gateway.router().routes().stream().filter(Route::ahead).toList();
+    private void preconnect() {
+        List<Route> routes = gateway.router().routes().stream().filter(Route::connectAhead).toList();
         if (!routes.isEmpty() && !endpoints.isEmpty()) {
             server.eachLoop(
                     loop -> {
-                        Upstreams upstreams = loops.apply(loop).upstreams();
+                        UpstreamConnectionPool upstreams = loops.apply(loop).pool();
                         for (Route route : routes) {
-                            shared.balancer()
-                                    .well(route.uri(), route.balance())
+                            resources.balancer()
+                                    .healthyInstances(route.uri(), route.balance())
                                     .forEach(
                                             backend ->
-                                                    upstreams.askAhead(
-                                                            backend.with(route.certificate()),
-                                                            route.connectMs()));
+                                                    upstreams.preconnect(
+                                                            backend.withClientCertificate(route.certificate()),
+                                                            route.connectTimeoutMs()));
                         }
                     });
         }
@@ -126,31 +126,31 @@ final class GatewayHead implements Head {
         return context.settings().path(setting.key()).orElse(null);
     }
 
-    private static Balancer balancer(HeadContext context) {
+    private static UpstreamLoadBalancer createBalancer(HeadContext context) {
         ServiceRegistry registry = context.services().get(ServiceRegistry.class);
-        return new Balancer(
+        return new UpstreamLoadBalancer(
                 (namespace, service) -> registry.view(namespace).service(service),
                 context.settings().text(GatewayHeadFactory.ZONE.key()),
                 context.platform().clock());
     }
 
     /// @throws PortUnavailableException if there are routes and their port is taken
-    static GatewayHead start(HeadContext context, int mostClients) throws PortUnavailableException {
-        GatewayHead head = new GatewayHead(context, mostClients);
+    static GatewayHead start(HeadContext context, int maxClients) throws PortUnavailableException {
+        GatewayHead head = new GatewayHead(context, maxClients);
         try {
             head.open();
-        } catch (PortUnavailableException taken) {
+        } catch (PortUnavailableException e) {
             head.close();
-            throw taken;
+            throw e;
         }
         head.fetchKeys();
-        head.connectAhead();
-        head.gateway.onChange(head::openLater);
+        head.preconnect();
+        head.gateway.onChange(head::onRoutesChanged);
         return head;
     }
 
     private synchronized void open() throws PortUnavailableException {
-        if (closed || !endpoints.isEmpty() || !gateway.router().leadsSomewhere()) {
+        if (closed || !endpoints.isEmpty() || !gateway.router().hasRoutes()) {
             return;
         }
         if (GatewayHeadFactory.PLAIN.isOn(context.settings())) {
@@ -170,12 +170,12 @@ final class GatewayHead implements Head {
                             GatewayHeadFactory.SECURE.port(context.settings()),
                             null);
             endpoints.add(
-                    server.listen(port, certificates, () -> new ClientConnection(shared, loops)));
+                    server.listen(port, certificates, () -> new Http1ClientConnection(resources, loops)));
         }
     }
 
     private void listen(TcpPort port) throws PortUnavailableException {
-        endpoints.add(server.listen(port, () -> new ClientConnection(shared, loops)));
+        endpoints.add(server.listen(port, () -> new Http1ClientConnection(resources, loops)));
     }
 
     /// So that the first request need not wait for them.
@@ -183,23 +183,23 @@ final class GatewayHead implements Head {
         gateway.router().routes().stream()
                 .flatMap(route -> route.filters().stream())
                 .filter(TokenFilter.class::isInstance)
-                .map(filter -> ((TokenFilter) filter).rule().keys())
+                .map(filter -> ((TokenFilter) filter).rule().keySource())
                 .distinct()
-                .forEach(keys::fetch);
+                .forEach(jwks::fetch);
     }
 
     /// Routes came while the node runs.
-    private void openLater() {
+    private void onRoutesChanged() {
         fetchKeys();
         try {
-            boolean before = endpoints.isEmpty();
+            boolean wasClosed = endpoints.isEmpty();
             open();
-            if (before && !endpoints.isEmpty()) {
+            if (wasClosed && !endpoints.isEmpty()) {
                 LOG.info("the gateway listens: {}", endpoints.stream().map(Endpoint::url).toList());
             }
-            connectAhead();
-        } catch (PortUnavailableException taken) {
-            LOG.error("The gateway has routes and cannot listen: {}", taken.getMessage());
+            preconnect();
+        } catch (PortUnavailableException e) {
+            LOG.error("The gateway has routes and cannot listen: {}", e.getMessage());
         }
     }
 
@@ -208,7 +208,7 @@ final class GatewayHead implements Head {
         return List.copyOf(endpoints);
     }
 
-    int clients() {
+    int clientCount() {
         return server.count();
     }
 
@@ -217,8 +217,8 @@ final class GatewayHead implements Head {
         synchronized (this) {
             closed = true;
         }
-        watch.close();
+        periodicTask.close();
         server.close();
-        keys.close();
+        jwks.close();
     }
 }

@@ -23,7 +23,7 @@ public final class GatewayHeadFactory implements HeadFactory {
                     "HTTP to services by the gateway's routes; opens with the first route");
     static final HeadPort SECURE = new HeadPort("gateway-tls", 8443, "the same over TLS", true);
 
-    private static final Setting CLIENTS =
+    private static final Setting MAX_CONNECTIONS =
             Setting.number(
                     "gateway.max-connections",
                     "20000",
@@ -42,7 +42,7 @@ public final class GatewayHeadFactory implements HeadFactory {
     private static final Setting CERTIFICATES =
             Setting.of(
                     Setting.Type.PATH,
-                    Certificates.KEY,
+                    SniCertificateStore.KEY,
                     "",
                     "Folder with certificates of the gateway's names: NAME.crt and NAME.key, or folders as certbot and Kubernetes write them. Clients get the one that bears the name they ask for; changed files are taken within seconds.");
 
@@ -89,7 +89,7 @@ public final class GatewayHeadFactory implements HeadFactory {
     @Override
     public List<Setting> settings() {
         return List.of(
-                CLIENTS,
+                MAX_CONNECTIONS,
                 ACCESS_LOG,
                 CERTIFICATES,
                 CLIENT_CA,
@@ -107,43 +107,43 @@ public final class GatewayHeadFactory implements HeadFactory {
     @Override
     public Head start(HeadContext context) throws IOException {
         GatewayHead head =
-                GatewayHead.start(context, context.settings().intValue(CLIENTS.key()));
-        measure(context, head);
+                GatewayHead.start(context, context.settings().intValue(MAX_CONNECTIONS.key()));
+        registerMetrics(context, head);
         return head;
     }
 
-    private static void measure(HeadContext context, GatewayHead head) {
+    private static void registerMetrics(HeadContext context, GatewayHead head) {
         Gateway gateway = context.services().get(Gateway.class);
         context.meters()
                 .gauge(
                         Metric.of("mainstay.gateway.clients", "connections of clients"),
-                        head::clients);
+                        head::clientCount);
         context.meters()
                 .gauge(
                         Metric.of("mainstay.gateway.running", "requests under way"),
-                        () -> sum(gateway, route -> route.figures().running()));
-        for (int first = 1; first <= 5; first++) {
-            int digit = first;
+                        () -> sum(gateway, route -> route.metrics().inFlight()));
+        for (int statusClass = 1; statusClass <= 5; statusClass++) {
+            int digit = statusClass;
             context.meters()
                     .counter(
                             Metric.of(
                                             "mainstay.gateway.requests",
                                             "requests by the status of their answers")
                                     .withLabel("status", digit + "xx"),
-                            () -> sum(gateway, route -> route.figures().answers(digit)));
+                            () -> sum(gateway, route -> route.metrics().responses(digit)));
         }
         context.meters()
                 .counter(
                         Metric.of("mainstay.gateway.request.time", "time of all requests together")
                                 .withUnit("seconds"),
-                        () -> sum(gateway, route -> route.figures().seconds()));
+                        () -> sum(gateway, route -> route.metrics().totalSeconds()));
         context.meters()
                 .counter(
                         Metric.of("mainstay.gateway.retries", "requests that were sent once more"),
-                        () -> sum(gateway, route -> route.figures().retries()));
+                        () -> sum(gateway, route -> route.metrics().retries()));
     }
 
-    private static double sum(Gateway gateway, ToDoubleFunction<Route> figure) {
-        return gateway.router().routes().stream().mapToDouble(figure).sum();
+    private static double sum(Gateway gateway, ToDoubleFunction<Route> metric) {
+        return gateway.router().routes().stream().mapToDouble(metric).sum();
     }
 }

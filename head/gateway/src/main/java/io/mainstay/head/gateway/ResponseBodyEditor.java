@@ -1,8 +1,8 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.gateway.filter.BodyChange;
-import io.mainstay.gateway.filter.Call;
-import io.mainstay.gateway.http.Response;
+import io.mainstay.gateway.filter.ResponseBodyFilter;
+import io.mainstay.gateway.filter.FilterContext;
+import io.mainstay.gateway.http.GatewayResponse;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -33,15 +33,15 @@ final class ResponseBodyEditor {
     private ResponseBodyEditor() {}
 
     /// Returns those of a route's filters that apply to a response.
-    static List<BodyChange> select(List<BodyChange> changes, Response response) {
+    static List<ResponseBodyFilter> select(List<ResponseBodyFilter> changes, GatewayResponse response) {
         // The parts of a multipart response have content types of their own.
         return hasPrefix(response, "content-type", "multipart/byteranges")
                 ? changes
-                : changes.stream().filter(change -> change.concerns(response)).toList();
+                : changes.stream().filter(change -> change.appliesTo(response)).toList();
     }
 
     /// Returns the changed body, uncompressed, and removes `Content-Encoding` from the response.
-    static byte[] edit(List<BodyChange> changes, Call call, Response response, byte[] body)
+    static byte[] edit(List<ResponseBodyFilter> changes, FilterContext call, GatewayResponse response, byte[] body)
             throws UnreadableBodyException {
         if (response.status() == 206
                 && (hasPrefix(response, "content-range", "bytes")
@@ -49,12 +49,12 @@ final class ResponseBodyEditor {
             throw new UnreadableBodyException("sent a byte range, which cannot be changed");
         }
         byte[] bytes = body;
-        for (String encoding : response.fields().listed("content-encoding").reversed()) {
+        for (String encoding : response.fields().listValues("content-encoding").reversed()) {
             bytes = decompress(encoding.toLowerCase(Locale.ROOT), bytes);
         }
         response.fields().remove("content-encoding");
-        for (BodyChange change : changes) {
-            bytes = change.changed(call, bytes);
+        for (ResponseBodyFilter change : changes) {
+            bytes = change.transform(call, bytes);
             if (bytes == null) {
                 throw new UnreadableBodyException("sent what is no JSON");
             }
@@ -62,7 +62,7 @@ final class ResponseBodyEditor {
         return bytes;
     }
 
-    private static boolean hasPrefix(Response response, String header, String prefix) {
+    private static boolean hasPrefix(GatewayResponse response, String header, String prefix) {
         String value = response.fields().first(header);
         return value != null && value.regionMatches(true, 0, prefix, 0, prefix.length());
     }
@@ -85,7 +85,7 @@ final class ResponseBodyEditor {
                 throw new UnreadableBodyException(TOO_LARGE);
             }
             return bytes;
-        } catch (IOException corrupt) {
+        } catch (IOException e) {
             throw new UnreadableBodyException("sent a body that is not valid " + encoding);
         }
     }

@@ -12,15 +12,15 @@ import org.slf4j.LoggerFactory;
 class AccessLogTest {
 
     @Test
-    void aRequestIsALineIfThatIsTurnedOn() {
+    void logsOneLinePerRequestWhenEnabled() {
         Logger log = (Logger) LoggerFactory.getLogger("gateway.access");
         ListAppender<ILoggingEvent> told = new ListAppender<>();
         told.start();
         log.addAppender(told);
         try {
-            new AccessLog(false).note("10.0.0.1", "GET", "/a", 200, 1_500_000, "a", "10.0.0.7:80");
-            new AccessLog(true).note("10.0.0.1", "GET", "/b", 404, 1_500_000, "", "");
-            new AccessLog(true).note("10.0.0.1", "PUT", "/c", 201, 2_000, "c", "10.0.0.7:80");
+            new AccessLog(false).log("10.0.0.1", "GET", "/a", 200, 1_500_000, "a", "10.0.0.7:80");
+            new AccessLog(true).log("10.0.0.1", "GET", "/b", 404, 1_500_000, "", "");
+            new AccessLog(true).log("10.0.0.1", "PUT", "/c", 201, 2_000, "c", "10.0.0.7:80");
         } finally {
             log.detachAppender(told);
         }

@@ -80,51 +80,51 @@ class AmbiguousRequestsTest {
     @TempDir Path directory;
 
     @Test
-    void noneIsPassedOn() throws Exception {
+    void noneIsForwarded() throws Exception {
         try (ScriptedService service = ScriptedService.echo();
                 GatewayFixture gateway = new GatewayFixture(directory)) {
             gateway.route("all", service.url());
             for (String bytes : BAD) {
-                String answer = gateway.talk(bytes, 2);
-                assertThat(answer)
+                String response = gateway.sendAndRead(bytes, 2);
+                assertThat(response)
                         .as(bytes)
                         .matches(
                                 "(?s)HTTP/1.1 (4\\d\\d|50[15]) .*Connection: close.*\"message\".*");
-                assertThat(answer.split("HTTP/1.1 \\d\\d\\d ")).as(bytes).hasSize(2);
+                assertThat(response.split("HTTP/1.1 \\d\\d\\d ")).as(bytes).hasSize(2);
             }
             assertThat(service.heads()).isEmpty();
         }
     }
 
     @Test
-    void aBodyThatCannotBeReadNeverEndsAtTheService() throws Exception {
+    void malformedBodyIsNeverCompletedUpstream() throws Exception {
         try (ScriptedService service = ScriptedService.echo();
                 GatewayFixture gateway = new GatewayFixture(directory)) {
             gateway.route("all", service.url());
             for (String body : BAD_CHUNKS) {
-                String answer =
-                        gateway.talk(
+                String response =
+                        gateway.sendAndRead(
                                 "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n"
                                         + body,
                                 2);
-                assertThat(answer).as(body).startsWith("HTTP/1.1 400 ");
-                assertThat(answer.split("HTTP/1.1 \\d\\d\\d ")).as(body).hasSize(2);
+                assertThat(response).as(body).startsWith("HTTP/1.1 400 ");
+                assertThat(response.split("HTTP/1.1 \\d\\d\\d ")).as(body).hasSize(2);
             }
         }
     }
 
     @Test
-    void whatFollowsABodyIsARequestOfItsOwn() throws Exception {
+    void bytesAfterABodyAreParsedAsTheNextRequest() throws Exception {
         try (ScriptedService service = ScriptedService.echo();
                 GatewayFixture gateway = new GatewayFixture(directory)) {
             gateway.route("all", service.url());
-            String answers =
-                    gateway.talk(
+            String responses =
+                    gateway.sendAndRead(
                             "POST /a HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello"
                                     + "GET /b HTTP/1.1\r\nHost: a\r\n\r\n"
                                     + "GET /c HTTP/1.0\r\n\r\n",
                             3);
-            assertThat(answers)
+            assertThat(responses)
                     .contains("POST /a HTTP/1.1\nhello", "GET /b HTTP/1.1", "GET /c HTTP/1.1");
             assertThat(service.heads()).hasSize(3);
         }

@@ -39,25 +39,25 @@ class FaultsUnderLoadTest {
 
     @TempDir Path directory;
 
-    private static boolean answer(OutputStream out, String head, String body) throws IOException {
+    private static boolean respond(OutputStream out, String head, String body) throws IOException {
         ScriptedService.write(
                 out, head + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
         return true;
     }
 
-    private static boolean well(OutputStream out) throws IOException {
-        return answer(out, "HTTP/1.1 200 OK", "fine");
+    private static boolean respondOk(OutputStream out) throws IOException {
+        return respond(out, "HTTP/1.1 200 OK", "fine");
     }
 
     private static List<ScriptedService> services() throws IOException {
         List<ScriptedService> all = new ArrayList<>();
-        all.add(new ScriptedService((_, _, _, out) -> well(out)));
-        all.add(new ScriptedService((_, _, _, out) -> well(out)));
+        all.add(new ScriptedService((_, _, _, out) -> respondOk(out)));
+        all.add(new ScriptedService((_, _, _, out) -> respondOk(out)));
         // Hangs: until the gateway gives up there is nothing to read.
         all.add(new ScriptedService((_, _, in, _) -> in.read() > 0));
         // Cuts, at first or later.
         all.add(new ScriptedService((_, _, _, _) -> false));
-        all.add(new ScriptedService((_, number, _, out) -> number < 5 && well(out)));
+        all.add(new ScriptedService((_, number, _, out) -> number < 5 && respondOk(out)));
         all.add(
                 new ScriptedService(
                         (_, _, _, out) -> {
@@ -66,7 +66,7 @@ class FaultsUnderLoadTest {
                         }));
         all.add(
                 new ScriptedService(
-                        (_, _, _, out) -> answer(out, "HTTP/1.1 503 Service Unavailable", "")));
+                        (_, _, _, out) -> respond(out, "HTTP/1.1 503 Service Unavailable", "")));
         // A byte at a time.
         all.add(
                 new ScriptedService(
@@ -90,7 +90,7 @@ class FaultsUnderLoadTest {
     /// Runs `load` with a route to all of those services and to a port on which nobody listens.
     private void withFaults(Load load) throws Exception {
         List<ScriptedService> services = services();
-        int dead = HeldPorts.take();
+        int dead = ReservedLoopbackPorts.reserve();
         try (GatewayFixture gateway = new GatewayFixture(directory)) {
             int[] ports = new int[services.size() + 1];
             for (int i = 0; i < services.size(); i++) {
@@ -116,15 +116,15 @@ class FaultsUnderLoadTest {
 
     /// @param pauseMs between two requests
     /// @return answers that were not good
-    private static List<String> ask(GatewayFixture gateway, int requests, long pauseMs)
+    private static List<String> sendRequests(GatewayFixture gateway, int requests, long pauseMs)
             throws IOException, InterruptedException {
         List<String> bad = new ArrayList<>();
         try (Socket client = gateway.connect()) {
             for (int i = 0; i < requests; i++) {
                 client.getOutputStream().write(GET.getBytes(StandardCharsets.US_ASCII));
-                String answer = GatewayFixture.read(client, 1);
-                if (!answer.startsWith("HTTP/1.1 200 ") || !answer.endsWith("fine")) {
-                    bad.add(answer);
+                String response = GatewayFixture.read(client, 1);
+                if (!response.startsWith("HTTP/1.1 200 ") || !response.endsWith("fine")) {
+                    bad.add(response);
                 }
                 Thread.sleep(pauseMs);
             }
@@ -133,7 +133,7 @@ class FaultsUnderLoadTest {
     }
 
     /// Ten thousand further routes make each change a large one.
-    private static List<RouteDefinition> others() {
+    private static List<RouteDefinition> otherRoutes() {
         List<RouteDefinition> others = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
             others.add(
@@ -152,18 +152,18 @@ class FaultsUnderLoadTest {
     void noRequestIsLostThatARetryCanSave() throws Exception {
         withFaults(
                 gateway -> {
-                    gateway.routes(others());
+                    gateway.routes(otherRoutes());
                     try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
-                        List<Future<List<String>>> answers = new ArrayList<>();
+                        List<Future<List<String>>> responses = new ArrayList<>();
                         for (int i = 0; i < CLIENTS; i++) {
-                            answers.add(clients.submit(() -> ask(gateway, REQUESTS, 0)));
+                            responses.add(clients.submit(() -> sendRequests(gateway, REQUESTS, 0)));
                         }
                         int changes = 0;
-                        while (answers.stream().anyMatch(one -> !one.isDone())) {
+                        while (responses.stream().anyMatch(one -> !one.isDone())) {
                             gateway.route("more" + changes++, "lb://others", "Path=/m" + changes);
                             Thread.sleep(20);
                         }
-                        for (Future<List<String>> one : answers) {
+                        for (Future<List<String>> one : responses) {
                             assertThat(one.get()).isEmpty();
                         }
                         assertThat(changes).isPositive();
@@ -189,7 +189,7 @@ class FaultsUnderLoadTest {
                                             () -> {
                                                 int failed = 0;
                                                 while (untilNanos - System.nanoTime() > 0) {
-                                                    failed += ask(gateway, REQUESTS, 20).size();
+                                                    failed += sendRequests(gateway, REQUESTS, 20).size();
                                                 }
                                                 return failed;
                                             }));
@@ -205,14 +205,14 @@ class FaultsUnderLoadTest {
                     }
                     System.out.println(gateway.requests("orders") + " requests, " + samples);
                     // What the first fifth has loaded and pooled stays.
-                    Memory early = most(samples.subList(SAMPLES / 5, SAMPLES / 2));
-                    Memory late = most(samples.subList(SAMPLES / 2, samples.size()));
+                    Memory early = max(samples.subList(SAMPLES / 5, SAMPLES / 2));
+                    Memory late = max(samples.subList(SAMPLES / 2, samples.size()));
                     assertThat(late.heapKb()).isLessThan(early.heapKb() + SLACK_KB);
                     assertThat(late.directKb()).isLessThan(early.directKb() + SLACK_KB);
                 });
     }
 
-    private static Memory most(List<Memory> samples) {
+    private static Memory max(List<Memory> samples) {
         return new Memory(
                 samples.stream().mapToLong(Memory::heapKb).max().orElseThrow(),
                 samples.stream().mapToLong(Memory::directKb).max().orElseThrow());

@@ -2,24 +2,24 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.GatewayOutcome;
-import io.mainstay.gateway.api.Version;
-import io.mainstay.gateway.filter.Answer;
-import io.mainstay.gateway.filter.Budgets;
-import io.mainstay.gateway.filter.Leases;
-import io.mainstay.gateway.filter.Limits;
-import io.mainstay.gateway.filter.Means;
-import io.mainstay.gateway.filter.Replies;
-import io.mainstay.gateway.filter.Rooms;
+import io.mainstay.gateway.api.PlanVersion;
+import io.mainstay.gateway.filter.DirectResponse;
+import io.mainstay.gateway.filter.SharedTokenBuckets;
+import io.mainstay.gateway.filter.TokenLeaseCache;
+import io.mainstay.gateway.filter.LocalRateLimiter;
+import io.mainstay.gateway.filter.FilterServices;
+import io.mainstay.gateway.filter.IdempotencyStore;
+import io.mainstay.gateway.filter.BulkheadRegistry;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
-import io.mainstay.gateway.route.RouteFigures;
+import io.mainstay.gateway.route.RouteMetrics;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.gateway.route.RouterBuilder;
 import io.mainstay.head.base.Endpoint;
-import io.mainstay.head.gateway.upstream.Balancer;
-import io.mainstay.head.gateway.upstream.TargetGuard;
-import io.mainstay.head.gateway.upstream.Upstreams;
+import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
+import io.mainstay.head.gateway.upstream.UpstreamAddressGuard;
+import io.mainstay.head.gateway.upstream.UpstreamConnectionPool;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
@@ -51,33 +51,33 @@ import java.util.function.Supplier;
 final class GatewayFixture implements AutoCloseable {
 
     private final Map<String, ServiceInstancesView> services = new ConcurrentHashMap<>();
-    private final TcpServer<ClientConnection> server =
+    private final TcpServer<Http1ClientConnection> server =
             new TcpServer<>("gateway-test", new TcpLimits(1_000, Duration.ZERO));
     private final TreeMap<String, String> settings = new TreeMap<>();
     private List<Clause> defaultFilters = List.of();
     private final List<RouteDefinition> routes = new ArrayList<>();
-    private final Map<String, RouteFigures> figures = new ConcurrentHashMap<>();
-    private volatile Router router = built();
+    private final Map<String, RouteMetrics> stats = new ConcurrentHashMap<>();
+    private volatile Router router = buildRouter();
     private final Endpoint endpoint;
-    private final Supplier<ClientConnection> clients;
-    private final FetchedKeys keys;
+    private final Supplier<Http1ClientConnection> clients;
+    private final JwksCache keys;
 
     /// In memory; those of a node are tested with one.
-    private final Replies replies =
-            new Replies() {
+    private final IdempotencyStore replies =
+            new IdempotencyStore() {
                 private final Map<String, Claim> known = new ConcurrentHashMap<>();
 
                 @Override
                 public CompletableFuture<Claim> claim(
                         String id, String fingerprint, long ttlMs, long waitMs) {
-                    Claim before = known.putIfAbsent(id, new Claim.Running(fingerprint));
+                    Claim before = known.putIfAbsent(id, new Claim.InProgress(fingerprint));
                     return CompletableFuture.completedFuture(
                             before == null ? new Claim.First() : before);
                 }
 
                 @Override
-                public void keep(String id, String fingerprint, Answer answer) {
-                    known.put(id, new Claim.Answered(fingerprint, answer));
+                public void complete(String id, String fingerprint, DirectResponse response) {
+                    known.put(id, new Claim.Completed(fingerprint, response));
                 }
 
                 @Override
@@ -89,25 +89,25 @@ final class GatewayFixture implements AutoCloseable {
     GatewayFixture(Path directory) throws IOException {
         Platform platform = RealPlatform.at(directory);
         var clock = platform.clock();
-        keys = new FetchedKeys(platform.threads(), clock);
-        Shared shared =
-                new Shared(
+        keys = new JwksCache(platform.threads(), clock);
+        GatewayResources shared =
+                new GatewayResources(
                         new Routes(),
-                        new Balancer((_, name) -> services.get(name), "near", clock),
-                        new Means(
-                                new Limits(clock),
-                                new Leases(
+                        new UpstreamLoadBalancer((_, name) -> services.get(name), "near", clock),
+                        new FilterServices(
+                                new LocalRateLimiter(clock),
+                                new TokenLeaseCache(
                                         (_, _, _, _) ->
-                                                CompletableFuture.completedFuture(Budgets.AWAY),
+                                                CompletableFuture.completedFuture(SharedTokenBuckets.UNAVAILABLE),
                                         clock),
                                 keys,
                                 replies,
-                                new Rooms()),
-                        new Breakers(clock),
-                        new AnswerCache(clock),
-                        Upstreams.Shared.of(
+                                new BulkheadRegistry()),
+                        new CircuitBreakerRegistry(clock),
+                        new ResponseCache(clock),
+                        UpstreamConnectionPool.Context.of(
                                 platform.threads(),
-                                TargetGuard.of(this::endpoints, true),
+                                UpstreamAddressGuard.of(this::endpoints, true),
                                 clock,
                                 _ -> {
                                     throw new IllegalStateException("no TLS here");
@@ -116,13 +116,13 @@ final class GatewayFixture implements AutoCloseable {
                         new AtomicInteger(),
                         new AccessLog(false),
                         clock);
-        Loops loops = new Loops(shared.upstreams(), platform.random());
-        clients = () -> new ClientConnection(shared, loops);
+        EventLoopResourceRegistry loops = new EventLoopResourceRegistry(shared.poolContext(), platform.random());
+        clients = () -> new Http1ClientConnection(shared, loops);
         endpoint = server.listen(new TcpPort("gateway", "http", "127.0.0.1", 0, null), clients);
     }
 
     /// Opens a second port, for TLS.
-    int listen(Certificates certificates) throws IOException {
+    int listen(SniCertificateStore certificates) throws IOException {
         return server.listen(
                         new TcpPort("gateway-tls", "https", "127.0.0.1", 0, null),
                         certificates,
@@ -138,12 +138,12 @@ final class GatewayFixture implements AutoCloseable {
         return endpoint.port();
     }
 
-    private Router built() {
+    private Router buildRouter() {
         RouterBuilder.Result result =
                 RouterBuilder.build(
                         new RoutePlan(defaultFilters, settings, routes),
                         1,
-                        id -> figures.computeIfAbsent(id, _ -> new RouteFigures()));
+                        id -> stats.computeIfAbsent(id, _ -> new RouteMetrics()));
         if (result.router() == null) {
             throw new IllegalArgumentException(result.problems().toString());
         }
@@ -161,7 +161,7 @@ final class GatewayFixture implements AutoCloseable {
                 metadata.put(
                         clause.substring(1, clause.indexOf('=')),
                         clause.substring(clause.indexOf('=') + 1));
-            } else if (io.mainstay.gateway.match.Predicates.names().contains(read.name())) {
+            } else if (io.mainstay.gateway.match.PredicateFactory.names().contains(read.name())) {
                 predicates.add(read);
             } else {
                 filters.add(read);
@@ -173,7 +173,7 @@ final class GatewayFixture implements AutoCloseable {
     /// Adds routes in one change, in which settings take effect, too.
     GatewayFixture routes(List<RouteDefinition> more) {
         routes.addAll(more);
-        router = built();
+        router = buildRouter();
         return this;
     }
 
@@ -193,11 +193,11 @@ final class GatewayFixture implements AutoCloseable {
     }
 
     long requests(String route) {
-        return figures.get(route).requests();
+        return stats.get(route).requests();
     }
 
-    long running(String route) {
-        return figures.get(route).running();
+    long inFlight(String route) {
+        return stats.get(route).inFlight();
     }
 
     /// Registers instances on loopback.
@@ -233,10 +233,10 @@ final class GatewayFixture implements AutoCloseable {
     }
 
     /// Sends bytes and reads until the gateway closes, or until there are as many answers.
-    String talk(String bytes, int answers) throws IOException {
+    String sendAndRead(String bytes, int responses) throws IOException {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
-            return read(socket, answers);
+            return read(socket, responses);
         }
     }
 
@@ -248,10 +248,10 @@ final class GatewayFixture implements AutoCloseable {
     }
 
     /// Reads whole answers with their bodies, as their heads say.
-    static String read(Socket socket, int answers) throws IOException {
+    static String read(Socket socket, int responses) throws IOException {
         StringBuilder text = new StringBuilder();
         InputStream in = socket.getInputStream();
-        for (int i = 0; i < answers; i++) {
+        for (int i = 0; i < responses; i++) {
             int from = text.length();
             while (text.indexOf("\r\n\r\n", from) < 0) {
                 int next = in.read();
@@ -294,28 +294,28 @@ final class GatewayFixture implements AutoCloseable {
         }
 
         @Override
-        public List<Version> versions() {
-            return List.of(Version.FIRST);
+        public List<PlanVersion> versions() {
+            return List.of(PlanVersion.INITIAL);
         }
 
         @Override
         public CompletableFuture<GatewayOutcome> replace(
-                RoutePlan plan, long expected, Change change) {
+                RoutePlan plan, long expected, ChangeInfo change) {
             throw new IllegalStateException("the test changes routes");
         }
 
         @Override
-        public CompletableFuture<GatewayOutcome> put(RouteDefinition route, Change change) {
+        public CompletableFuture<GatewayOutcome> put(RouteDefinition route, ChangeInfo change) {
             throw new IllegalStateException("the test changes routes");
         }
 
         @Override
-        public CompletableFuture<GatewayOutcome> remove(String id, Change change) {
+        public CompletableFuture<GatewayOutcome> remove(String id, ChangeInfo change) {
             throw new IllegalStateException("the test changes routes");
         }
 
         @Override
-        public CompletableFuture<GatewayOutcome> restore(long revision, Change change) {
+        public CompletableFuture<GatewayOutcome> restore(long revision, ChangeInfo change) {
             throw new IllegalStateException("the test changes routes");
         }
 

@@ -22,7 +22,7 @@ import java.util.List;
 @EnabledIfSystemProperty(named = "mainstay.h2spec", matches = ".+")
 class H2SpecTest {
 
-    private static final List<String> KNOWN =
+    private static final List<String> KNOWN_FAILURES =
             List.of(
                     "2: Sends invalid connection preface",
                     "6: half closed (remote): Sends a HEADERS frame",
@@ -53,17 +53,17 @@ class H2SpecTest {
                                     Integer.toString(gateway.port()))
                             .redirectErrorStream(true)
                             .start();
-            String told = new String(cases.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String output = new String(cases.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             cases.waitFor();
-            assertThat(told).contains("147 tests, ");
+            assertThat(output).contains("147 tests, ");
             assertThat(
-                            told.lines()
+                            output.lines()
                                     .map(String::strip)
                                     .filter(line -> line.startsWith("× "))
                                     .map(line -> line.substring(2))
                                     .distinct())
-                    .as(told)
-                    .isSubsetOf(KNOWN);
+                    .as(output)
+                    .isSubsetOf(KNOWN_FAILURES);
         }
     }
 }

@@ -2,8 +2,8 @@ package io.mainstay.head.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.gateway.file.RouteFile;
-import io.mainstay.gateway.file.RouteFile.Reading;
+import io.mainstay.gateway.file.RouteFileReader;
+import io.mainstay.gateway.file.RouteFileReader.ReadResult;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,8 +60,8 @@ class ImportedRoutesTest {
 
     /// Returns the notes.
     private String load(String name, String text) {
-        Reading reading =
-                RouteFile.read(
+        ReadResult reading =
+                RouteFileReader.read(
                         name,
                         text.getBytes(StandardCharsets.UTF_8),
                         Map.of("A", a.url(), "B", b.url(), "PORT_A", "" + a.port()));
@@ -76,7 +76,7 @@ class ImportedRoutesTest {
 
     private String send(String method, String path, String... headers) throws IOException {
         String more = headers.length == 0 ? "" : String.join("\r\n", headers) + "\r\n";
-        return gateway.talk(
+        return gateway.sendAndRead(
                 method + " " + path + " HTTP/1.1\r\nHost: shop.example\r\n" + more + "\r\n", 1);
     }
 
@@ -92,7 +92,7 @@ class ImportedRoutesTest {
     }
 
     @Test
-    void oneValueStandsForAList() throws IOException {
+    void singleValueIsAcceptedAsAList() throws IOException {
         load(
                 "routes.properties",
                 """
@@ -121,7 +121,7 @@ class ImportedRoutesTest {
     }
 
     @Test
-    void aLaterDocumentReplacesAListAndAnActiveProfileCounts() throws IOException {
+    void laterDocumentReplacesAListAndActiveProfileApplies() throws IOException {
         load(
                 """
                 spring.profiles.active: night
@@ -270,7 +270,7 @@ class ImportedRoutesTest {
     }
 
     @Test
-    void listedServersTakeTurnsAndOneThatIsDownIsSkipped() throws IOException {
+    void listedServersAreUsedRoundRobinAndADownServerIsSkipped() throws IOException {
         load("{zuul.routes.bills.path: /bills/**, bills.ribbon.listOfServers: '${A}, ${B}'}");
         assertThat(List.of(get("/bills/7"), get("/bills/7")))
                 .containsExactlyInAnyOrder("A /7", "B /7");
@@ -281,7 +281,7 @@ class ImportedRoutesTest {
                 - uri: http://127.0.0.1:%d
                 - uri: ${B}
                 """
-                        .formatted(HeldPorts.take()));
+                        .formatted(ReservedLoopbackPorts.reserve()));
         assertThat(List.of(get("/7"), get("/7"))).containsOnly("B /7");
     }
 

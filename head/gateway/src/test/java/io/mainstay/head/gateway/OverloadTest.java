@@ -20,14 +20,14 @@ import java.util.concurrent.CountDownLatch;
 /// Services that are slow, and callers who give up: places, second instances, ranks, and time that travels along.
 class OverloadTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir Path directory;
     private GatewayFixture gateway;
     private final List<ScriptedService> services = new ArrayList<>();
 
     /// Lets slow answers go on.
-    private final CountDownLatch go = new CountDownLatch(1);
+    private final CountDownLatch release = new CountDownLatch(1);
 
     @BeforeEach
     void open() throws IOException {
@@ -36,7 +36,7 @@ class OverloadTest {
 
     @AfterEach
     void close() throws IOException {
-        go.countDown();
+        release.countDown();
         gateway.close();
         for (ScriptedService service : services) {
             service.close();
@@ -48,7 +48,7 @@ class OverloadTest {
                 new ScriptedService(
                         (_, _, _, out) -> {
                             if (slow) {
-                                go.await();
+                                release.await();
                             }
                             ScriptedService.write(
                                     out,
@@ -62,7 +62,7 @@ class OverloadTest {
         return service;
     }
 
-    private Socket ask(String path, String... fields) throws IOException {
+    private Socket send(String path, String... fields) throws IOException {
         Socket socket = gateway.connect();
         String more = fields.length == 0 ? "" : String.join("\r\n", fields) + "\r\n";
         socket.getOutputStream()
@@ -73,26 +73,26 @@ class OverloadTest {
     }
 
     private String get(String path, String... fields) throws IOException {
-        try (Socket socket = ask(path, fields)) {
+        try (Socket socket = send(path, fields)) {
             return GatewayFixture.read(socket, 1);
         }
     }
 
     @Test
-    void aSlowServiceHasSoManyPlacesAndAQueue() throws Exception {
+    void bulkheadLimitsConcurrentAndQueuedRequests() throws Exception {
         ScriptedService slow = service("slow", true);
         gateway.route("slow", slow.url(), "Path=/slow", "Bulkhead=1, 1, 60s");
         gateway.route("short", slow.url(), "Path=/short", "Bulkhead=1, 1, 20ms");
         gateway.route("others", service("other", false).url());
-        try (Socket first = ask("/slow")) {
-            Awaitility.await().atMost(SOON).until(() -> slow.heads().size() == 1);
-            try (Socket second = ask("/slow")) {
+        try (Socket first = send("/slow")) {
+            Awaitility.await().atMost(TIMEOUT).until(() -> slow.heads().size() == 1);
+            try (Socket second = send("/slow")) {
                 // One is with the service, one waits for its place.
-                Awaitility.await().atMost(SOON).until(() -> gateway.running("slow") == 2);
+                Awaitility.await().atMost(TIMEOUT).until(() -> gateway.inFlight("slow") == 2);
                 assertThat(get("/slow")).startsWith("HTTP/1.1 503").contains("bulkhead-full");
                 assertThat(get("/other")).endsWith("other");
                 assertThat(slow.heads()).hasSize(1);
-                go.countDown();
+                release.countDown();
                 assertThat(GatewayFixture.read(first, 1)).endsWith("slow");
                 assertThat(GatewayFixture.read(second, 1)).endsWith("slow");
             }
@@ -102,7 +102,7 @@ class OverloadTest {
     }
 
     @Test
-    void aSecondInstanceIsAskedWhenTheFirstIsSlow() throws Exception {
+    void slowRequestIsHedgedToASecondInstance() throws Exception {
         ScriptedService slow = service("slow", true);
         ScriptedService quick = service("quick", false);
         gateway.service("ORDERS", slow.port(), quick.port());
@@ -115,7 +115,7 @@ class OverloadTest {
     }
 
     @Test
-    void soManyRequestsAreSentAgain() throws Exception {
+    void retryBudgetLimitsRetries() throws Exception {
         ScriptedService failing =
                 new ScriptedService(
                         (_, _, _, out) -> {
@@ -132,7 +132,7 @@ class OverloadTest {
     }
 
     @Test
-    void theLowestRankGoesFirst() throws Exception {
+    void lowestPriorityIsShedFirst() throws Exception {
         ScriptedService slow = service("slow", true);
         ScriptedService quick = service("quick", false);
         gateway.setting("load.most-requests", "2")
@@ -140,12 +140,12 @@ class OverloadTest {
                 .route("extras", quick.url(), "Path=/extras", "@rank=low")
                 .route("orders", quick.url(), "@rank=high");
         assertThat(get("/extras")).endsWith("quick");
-        List<Socket> busy = List.of(ask("/slow"), ask("/slow"));
+        List<Socket> busy = List.of(send("/slow"), send("/slow"));
         try {
-            Awaitility.await().atMost(SOON).until(() -> slow.heads().size() == 2);
+            Awaitility.await().atMost(TIMEOUT).until(() -> slow.heads().size() == 2);
             assertThat(get("/extras")).startsWith("HTTP/1.1 503").contains("\"overload\"");
             assertThat(get("/orders")).endsWith("quick");
-            go.countDown();
+            release.countDown();
             for (Socket one : busy) {
                 assertThat(GatewayFixture.read(one, 1)).endsWith("slow");
             }
@@ -158,7 +158,7 @@ class OverloadTest {
     }
 
     @Test
-    void aCallersTimeAndItsAttemptsTravelAlong() throws Exception {
+    void deadlineAndAttemptNumberArePropagated() throws Exception {
         ScriptedService failing =
                 new ScriptedService(
                         (_, _, _, out) -> {

@@ -2,8 +2,8 @@ package io.mainstay.head.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.gateway.file.RouteFile;
-import io.mainstay.gateway.file.RouteFile.Reading;
+import io.mainstay.gateway.file.RouteFileReader;
+import io.mainstay.gateway.file.RouteFileReader.ReadResult;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,8 +65,8 @@ class RouteIsolationTest {
     }
 
     private void load(String yaml) {
-        Reading reading =
-                RouteFile.read(
+        ReadResult reading =
+                RouteFileReader.read(
                         "routes.yml",
                         (COMMON + yaml).getBytes(StandardCharsets.UTF_8),
                         Map.of("S", service.url()));
@@ -84,7 +84,7 @@ class RouteIsolationTest {
     private String send(String line, String body, String... headers) throws IOException {
         String more = headers.length == 0 ? "" : String.join("\r\n", headers) + "\r\n";
         String response =
-                gateway.talk(line + " HTTP/1.1\r\nHost: shop\r\n" + more + "\r\n" + body, 1);
+                gateway.sendAndRead(line + " HTTP/1.1\r\nHost: shop\r\n" + more + "\r\n" + body, 1);
         String status = response.substring(9, 12);
         return status.equals("200") ? response.substring(response.indexOf("\r\n\r\n") + 4) : status;
     }
@@ -182,7 +182,7 @@ class RouteIsolationTest {
     }
 
     @Test
-    void theCacheKeyHasWhatFiltersRemove() throws IOException {
+    void cacheKeyIncludesValuesThatFiltersRemove() throws IOException {
         route(
                 "/{user}/cart",
                 "'SetRequestHeader=X-User, {user}', SetPath=/cart, LocalResponseCache=1h");
@@ -272,7 +272,7 @@ class RouteIsolationTest {
     }
 
     @Test
-    void aRoutesFallbackCountsBesideADefaultCircuitBreaker() throws IOException {
+    void routeFallbackAppliesAlongsideADefaultCircuitBreaker() throws IOException {
         load(
                 """
                 spring.cloud.gateway.default-filters: [PreserveHostHeader, CircuitBreaker=all]
@@ -332,7 +332,7 @@ class RouteIsolationTest {
 
     @Test
     void aSharedBucketIsStoredUntilItIsFullAgain() {
-        assertThat(StoredBudgets.ttlMs(1, 86_400)).isGreaterThan(86_400_000);
+        assertThat(ZnodeTokenBucketStore.ttlMs(1, 86_400)).isGreaterThan(86_400_000);
     }
 
     @Test

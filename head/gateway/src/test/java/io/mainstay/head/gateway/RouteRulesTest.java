@@ -34,23 +34,23 @@ class RouteRulesTest {
     }
 
     private String get(String path, String... fields) throws IOException {
-        return talk("GET", path, fields);
+        return send("GET", path, fields);
     }
 
-    private String talk(String method, String path, String... fields) throws IOException {
+    private String send(String method, String path, String... fields) throws IOException {
         String more = fields.length == 0 ? "" : String.join("\r\n", fields) + "\r\n";
-        return gateway.talk(
+        return gateway.sendAndRead(
                 method + " " + path + " HTTP/1.1\r\nHost: shop.example\r\n" + more + "\r\n", 1);
     }
 
-    private static RouteDefinition limited(String id, String whenAway) {
+    private static RouteDefinition limited(String id, String whenUnreachable) {
         LinkedHashMap<String, String> limit =
                 new LinkedHashMap<>(
                         Map.of(
                                 "shared",
                                 "true",
                                 "whenAway",
-                                whenAway,
+                                whenUnreachable,
                                 "keyResolver",
                                 "address",
                                 "redis-rate-limiter.replenishRate",
@@ -70,7 +70,7 @@ class RouteRulesTest {
 
     /// The fixture's owner of shared limits never answers.
     @Test
-    void eachSharedLimitSaysWhatHoldsWhileItsOwnerIsAway() throws IOException {
+    void sharedLimitAppliesItsFallbackWhileItsStoreIsUnreachable() throws IOException {
         gateway.routes(
                 List.of(
                         limited("allow", "allow"),
@@ -85,7 +85,7 @@ class RouteRulesTest {
     }
 
     @Test
-    void pagesOfOtherSitesMayWhatTheRouteSays() throws IOException {
+    void crossOriginRequestsFollowTheRoutesCorsRules() throws IOException {
         gateway.route(
                 "orders",
                 "no://op",
@@ -99,7 +99,7 @@ class RouteRulesTest {
             "Access-Control-Request-Method: PUT",
             "Access-Control-Request-Headers: x-user"
         };
-        assertThat(talk("OPTIONS", "/", asks))
+        assertThat(send("OPTIONS", "/", asks))
                 .startsWith("HTTP/1.1 200 ")
                 .contains(
                         "Access-Control-Allow-Origin: https://app.example\r\n",
@@ -107,7 +107,7 @@ class RouteRulesTest {
                         "Access-Control-Allow-Headers: x-user\r\n",
                         "Access-Control-Max-Age: 30\r\n");
         asks[1] = "Access-Control-Request-Method: DELETE";
-        assertThat(talk("OPTIONS", "/", asks)).startsWith("HTTP/1.1 403 ");
+        assertThat(send("OPTIONS", "/", asks)).startsWith("HTTP/1.1 403 ");
         assertThat(get("/", "Origin: https://app.example"))
                 .startsWith("HTTP/1.1 200 ")
                 .contains("Access-Control-Allow-Origin: https://app.example\r\n")
@@ -117,7 +117,7 @@ class RouteRulesTest {
     }
 
     @Test
-    void anOperatorTurnsARankAwayUntilItIsLetIn() throws IOException {
+    void operatorCanShedAPriorityAndAdmitItAgain() throws IOException {
         gateway.route("sorry", "no://op", "Path=/sorry", "Respond=200, later", "@rank=high")
                 .route("extras", "no://op", "Path=/extras", "Respond=200, extras", "@rank=low")
                 .route(

@@ -21,10 +21,10 @@ final class ScriptedService implements AutoCloseable {
         /// @param number of the request on its connection, from 1 on
         /// @param out flushed afterwards
         /// @return whether the connection stays open
-        boolean answer(String head, int number, InputStream in, OutputStream out) throws Exception;
+        boolean respond(String head, int number, InputStream in, OutputStream out) throws Exception;
     }
 
-    private static final int MOST_HEADS = 1_000;
+    private static final int MAX_HEADS = 1_000;
 
     private final ServerSocket server;
     private final Script script;
@@ -111,10 +111,10 @@ final class ScriptedService implements AutoCloseable {
                 if (head.isEmpty()) {
                     return;
                 }
-                if (heads.size() < MOST_HEADS) {
+                if (heads.size() < MAX_HEADS) {
                     heads.add(head);
                 }
-                boolean goesOn = script.answer(head, ++number, in, out);
+                boolean goesOn = script.respond(head, ++number, in, out);
                 out.flush();
                 if (!goesOn) {
                     return;

@@ -52,7 +52,7 @@ class ServiceFaultsTest {
     }
 
     @Test
-    void everyGetIsAnsweredThoughAUsedConnectionCloses() throws Exception {
+    void everyGetSucceedsWhenAReusedConnectionCloses() throws Exception {
         ScriptedService closing = service((_, number, _, out) -> number == 1 && ok(out, "fine"));
         gateway.route("all", closing.url());
         try (Socket client = gateway.connect()) {
@@ -81,45 +81,45 @@ class ServiceFaultsTest {
     }
 
     @Test
-    void anInstanceThatRefusesCostsNoRequest() throws Exception {
+    void refusedConnectionFailsOverToAnotherInstance() throws Exception {
         ScriptedService alive =
                 service(
                         (_, _, in, out) ->
                                 ok(out, new String(in.readNBytes(5), StandardCharsets.US_ASCII)));
-        gateway.service("ORDERS", HeldPorts.take(), alive.port(), HeldPorts.take());
+        gateway.service("ORDERS", ReservedLoopbackPorts.reserve(), alive.port(), ReservedLoopbackPorts.reserve());
         gateway.route("all", "lb://orders");
         for (int i = 0; i < 20; i++) {
-            assertThat(gateway.talk(POST, 1)).startsWith("HTTP/1.1 200 ").endsWith("hello");
+            assertThat(gateway.sendAndRead(POST, 1)).startsWith("HTTP/1.1 200 ").endsWith("hello");
         }
     }
 
     @Test
-    void theCauseIsTold() throws Exception {
-        int dead = HeldPorts.take();
+    void errorResponseStatesTheCause() throws Exception {
+        int dead = ReservedLoopbackPorts.reserve();
         gateway.route("dead", "http://127.0.0.1:" + dead, "Path=/x")
                 .route("none", "lb://nobody", "Path=/none")
                 .route("own", "http://127.0.0.1:" + gateway.port(), "Path=/own")
                 .route("loop", "forward:/loop", "Path=/loop");
-        assertThat(gateway.talk(GET, 1))
+        assertThat(gateway.sendAndRead(GET, 1))
                 .startsWith("HTTP/1.1 502 ")
                 .contains(
                         "\"code\":\"connection-refused\"",
                         "http://127.0.0.1:" + dead + " takes no connections",
                         "\"route\":\"dead\"");
-        assertThat(gateway.talk(GET.replace("/x", "/none"), 1))
+        assertThat(gateway.sendAndRead(GET.replace("/x", "/none"), 1))
                 .startsWith("HTTP/1.1 503 ")
                 .contains("\"code\":\"no-instance\"");
-        assertThat(gateway.talk(GET.replace("/x", "/own"), 1))
+        assertThat(gateway.sendAndRead(GET.replace("/x", "/own"), 1))
                 .startsWith("HTTP/1.1 502 ")
                 .contains("one of this node's own");
-        assertThat(gateway.talk(GET.replace("/x", "/loop"), 1)).startsWith("HTTP/1.1 508 ");
-        assertThat(gateway.talk(GET.replace("/x", "/other"), 1))
+        assertThat(gateway.sendAndRead(GET.replace("/x", "/loop"), 1)).startsWith("HTTP/1.1 508 ");
+        assertThat(gateway.sendAndRead(GET.replace("/x", "/other"), 1))
                 .startsWith("HTTP/1.1 404 ")
                 .contains("\"code\":\"no-route\"");
     }
 
     @Test
-    void aServiceThatHangsEndsWithItsTime() throws Exception {
+    void hangingServiceTimesOut() throws Exception {
         CountDownLatch over = new CountDownLatch(1);
         ScriptedService hanging =
                 service(
@@ -128,14 +128,14 @@ class ServiceFaultsTest {
                             return false;
                         });
         gateway.route("all", hanging.url(), "@response-timeout=200");
-        assertThat(gateway.talk(GET, 1))
+        assertThat(gateway.sendAndRead(GET, 1))
                 .startsWith("HTTP/1.1 504 ")
                 .contains("did not answer within 200 ms");
         over.countDown();
     }
 
     @Test
-    void halfAnAnswerIsNeverTakenForAWholeOne() throws Exception {
+    void truncatedResponseNeverLooksComplete() throws Exception {
         ScriptedService cutting =
                 service(
                         (head, _, _, out) -> {
@@ -147,12 +147,12 @@ class ServiceFaultsTest {
                             return false;
                         });
         gateway.route("all", cutting.url());
-        assertThat(gateway.talk(GET, 1)).endsWith("half<cut>");
-        assertThat(gateway.talk(GET.replace("/x", "/y"), 1)).endsWith("<cut>");
+        assertThat(gateway.sendAndRead(GET, 1)).endsWith("half<cut>");
+        assertThat(gateway.sendAndRead(GET.replace("/x", "/y"), 1)).endsWith("<cut>");
     }
 
     @Test
-    void nonsenseIsToldAndNeverBecomesTheNextAnswer() throws Exception {
+    void invalidResponseIsReportedAndNeverBecomesTheNextResponse() throws Exception {
         ScriptedService odd =
                 service(
                         (head, _, _, out) -> {
@@ -166,7 +166,7 @@ class ServiceFaultsTest {
                             return true;
                         });
         gateway.route("all", odd.url());
-        assertThat(gateway.talk(GET, 1)).startsWith("HTTP/1.1 502 ").contains("bad-answer");
+        assertThat(gateway.sendAndRead(GET, 1)).startsWith("HTTP/1.1 502 ").contains("bad-answer");
         try (Socket client = gateway.connect()) {
             for (int i = 0; i < 10; i++) {
                 client.getOutputStream()
@@ -189,42 +189,42 @@ class ServiceFaultsTest {
         gateway.service("ORDERS", bad.port(), good.port());
         gateway.route("all", "lb://orders", "Retry=2,SERVICE_UNAVAILABLE");
         for (int i = 0; i < 10; i++) {
-            assertThat(gateway.talk(GET, 1)).endsWith("fine");
+            assertThat(gateway.sendAndRead(GET, 1)).endsWith("fine");
         }
-        assertThat(gateway.talk(POST, 1) + gateway.talk(POST, 1)).contains("HTTP/1.1 503 Service");
+        assertThat(gateway.sendAndRead(POST, 1) + gateway.sendAndRead(POST, 1)).contains("HTTP/1.1 503 Service");
     }
 
     @Test
-    void aBreakerOpensAndItsFallbackAnswers() throws Exception {
+    void circuitBreakerOpensAndItsFallbackResponds() throws Exception {
         gateway.route(
                         "orders",
-                        "http://127.0.0.1:" + HeldPorts.take(),
+                        "http://127.0.0.1:" + ReservedLoopbackPorts.reserve(),
                         "Path=/x",
                         "CircuitBreaker=orders, forward:/sorry")
                 .route("sorry", "no://op", "Path=/sorry", "Respond=200, later");
-        assertThat(gateway.talk(GET, 1)).startsWith("HTTP/1.1 200 ").endsWith("later");
+        assertThat(gateway.sendAndRead(GET, 1)).startsWith("HTTP/1.1 200 ").endsWith("later");
     }
 
     @Test
-    void theLastGoodAnswerIsGivenWhereThereIsNoOther() throws Exception {
+    void staleResponseIsServedWhenTheServiceFails() throws Exception {
         ScriptedService once =
                 service((head, _, _, out) -> !head.contains("no-cache") && ok(out, "good"));
         gateway.route("all", once.url(), "LocalResponseCache=1ms, 1MB, 1h");
-        assertThat(gateway.talk(GET, 1)).endsWith("good");
+        assertThat(gateway.sendAndRead(GET, 1)).endsWith("good");
         once.close();
-        String anew = GET.replace("Host", "Cache-Control: no-cache\r\nHost");
-        assertThat(gateway.talk(anew, 1)).startsWith("HTTP/1.1 200 ").endsWith("good");
-        assertThat(gateway.talk(GET.replace("/x", "/y"), 1)).startsWith("HTTP/1.1 502 ");
+        String noCacheRequest = GET.replace("Host", "Cache-Control: no-cache\r\nHost");
+        assertThat(gateway.sendAndRead(noCacheRequest, 1)).startsWith("HTTP/1.1 200 ").endsWith("good");
+        assertThat(gateway.sendAndRead(GET.replace("/x", "/y"), 1)).startsWith("HTTP/1.1 502 ");
     }
 
     @Test
-    void callersHaveAQuotaAndServicesAPace() throws Exception {
+    void callerQuotasAndServicePacingApply() throws Exception {
         ScriptedService service = service((_, _, _, out) -> ok(out, "good"));
         gateway.route("few", service.url(), "Path=/x", "Quota=2, 1h")
                 .route("even", service.url(), "Pace=1000, 0");
-        assertThat(gateway.talk(GET, 1)).contains("RateLimit-Policy: \"default\";q=2;w=3600");
-        assertThat(gateway.talk(GET, 1)).contains("RateLimit: \"default\";r=0;t=").endsWith("good");
-        assertThat(gateway.talk(GET, 1)).startsWith("HTTP/1.1 429 ").contains("Retry-After: ");
-        assertThat(gateway.talk(GET.replace("/x", "/y"), 1)).endsWith("good");
+        assertThat(gateway.sendAndRead(GET, 1)).contains("RateLimit-Policy: \"default\";q=2;w=3600");
+        assertThat(gateway.sendAndRead(GET, 1)).contains("RateLimit: \"default\";r=0;t=").endsWith("good");
+        assertThat(gateway.sendAndRead(GET, 1)).startsWith("HTTP/1.1 429 ").contains("Retry-After: ");
+        assertThat(gateway.sendAndRead(GET.replace("/x", "/y"), 1)).endsWith("good");
     }
 }

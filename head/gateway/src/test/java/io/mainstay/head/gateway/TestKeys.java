@@ -18,11 +18,11 @@ final class TestKeys {
 
     private static final String PASSWORD = "changeit";
 
-    private final Path folder;
+    private final Path directory;
 
     /// @param folder gets all files
-    TestKeys(Path folder) {
-        this.folder = folder;
+    TestKeys(Path directory) {
+        this.directory = directory;
     }
 
     private void keytool(String... arguments) throws IOException, InterruptedException {
@@ -31,8 +31,8 @@ final class TestKeys {
         line.add("-J-XX:TieredStopAtLevel=1");
         line.addAll(List.of(arguments));
         line.addAll(
-                List.of("-keystore", folder.resolve("keys").toString(), "-storepass", PASSWORD));
-        Path told = folder.resolve("keytool.log");
+                List.of("-keystore", directory.resolve("keys").toString(), "-storepass", PASSWORD));
+        Path told = directory.resolve("keytool.log");
         Process made =
                 new ProcessBuilder(line)
                         .redirectErrorStream(true)
@@ -42,7 +42,7 @@ final class TestKeys {
     }
 
     /// A new pair, in `NAME.crt` and `NAME.key`.
-    X509Certificate make(String name)
+    X509Certificate generate(String name)
             throws IOException, InterruptedException, GeneralSecurityException {
         keytool("-genkeypair", "-alias", name, "-keyalg", "EC", "-dname", "CN=" + name);
         KeyStore store = store();
@@ -55,29 +55,29 @@ final class TestKeys {
     }
 
     Path certificate(String name) {
-        return folder.resolve(name + ".crt");
+        return directory.resolve(name + ".crt");
     }
 
     Path key(String name) {
-        return folder.resolve(name + ".key");
+        return directory.resolve(name + ".key");
     }
 
     /// All of them.
     KeyStore store() throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(folder.resolve("keys"))) {
+        try (InputStream in = Files.newInputStream(directory.resolve("keys"))) {
             store.load(in, PASSWORD.toCharArray());
         }
         return store;
     }
 
     /// Writes a list of what `by` has revoked.
-    void revoke(String by, String serial, Path list) throws IOException, InterruptedException {
-        keytool("-gencrl", "-rfc", "-alias", by, "-id", serial, "-file", list.toString());
+    void revoke(String issuer, String serial, Path list) throws IOException, InterruptedException {
+        keytool("-gencrl", "-rfc", "-alias", issuer, "-id", serial, "-file", list.toString());
     }
 
-    private static String pem(String what, byte[] bytes) {
+    private static String pem(String label, byte[] bytes) {
         String text = Base64.getMimeEncoder().encodeToString(bytes);
-        return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(what, text, what);
+        return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(label, text, label);
     }
 }

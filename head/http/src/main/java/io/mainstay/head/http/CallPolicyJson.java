@@ -1,9 +1,9 @@
 package io.mainstay.head.http;
 
-import io.mainstay.gateway.filter.BreakerFilter;
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.BulkheadFilter;
 import io.mainstay.gateway.filter.RetryFilter;
-import io.mainstay.gateway.filter.StaticAnswer;
+import io.mainstay.gateway.filter.StaticResponseFilter;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.Router;
 
@@ -26,27 +26,27 @@ final class CallPolicyJson {
 
     static Map<String, Object> of(Route route, Router router) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        BreakerFilter breaker = route.breaker();
+        CircuitBreakerFilter breaker = route.breaker();
         fields.put("route", route.id());
-        fields.put("totalMs", shorter(route.totalMs(), breaker == null ? 0 : breaker.timeoutMs()));
-        fields.put("connectMs", route.connectMs());
-        fields.put("answerMs", route.responseMs());
+        fields.put("totalMs", shorter(route.totalTimeoutMs(), breaker == null ? 0 : breaker.timeoutMs()));
+        fields.put("connectMs", route.connectTimeoutMs());
+        fields.put("answerMs", route.responseTimeoutMs());
         fields.put("retryPercent", route.retryPercent());
         retries(fields, route.retry());
         BulkheadFilter bulkhead = Route.find(route.filters(), BulkheadFilter.class);
         if (bulkhead != null) {
-            fields.put("mostRunning", bulkhead.most());
-            fields.put("mostWaiting", bulkhead.queue());
+            fields.put("mostRunning", bulkhead.maxConcurrent());
+            fields.put("mostWaiting", bulkhead.maxWaiting());
             fields.put("waitMs", bulkhead.waitMs());
         }
         if (breaker != null) {
             fields.put("failures", numbers(breaker.statuses().stream()));
-            fields.put("window", breaker.window());
-            fields.put("least", breaker.least());
+            fields.put("window", breaker.windowSize());
+            fields.put("least", breaker.minCalls());
             fields.put("failurePercent", (long) breaker.failurePercent());
             fields.put("openMs", breaker.openMs());
         }
-        StaticAnswer fallback = router.fallback(route);
+        StaticResponseFilter fallback = router.fallback(route);
         if (fallback != null) {
             fields.put("fallbackStatus", fallback.status());
             fields.put("fallbackType", fallback.type().replace("\"", ""));

@@ -1,17 +1,17 @@
 package io.mainstay.head.http;
 
 import io.mainstay.gateway.api.Gateway;
-import io.mainstay.gateway.api.Gateway.Change;
+import io.mainstay.gateway.api.Gateway.ChangeInfo;
 import io.mainstay.gateway.api.GatewayOutcome;
-import io.mainstay.gateway.api.Version;
-import io.mainstay.gateway.file.RouteFile;
-import io.mainstay.gateway.file.RouteFile.Reading;
-import io.mainstay.gateway.file.RouteFile.Remark;
-import io.mainstay.gateway.filter.Limits;
-import io.mainstay.gateway.http.Request;
+import io.mainstay.gateway.api.PlanVersion;
+import io.mainstay.gateway.file.RouteFileReader;
+import io.mainstay.gateway.file.RouteFileReader.ReadResult;
+import io.mainstay.gateway.file.RouteFileReader.Diagnostic;
+import io.mainstay.gateway.filter.LocalRateLimiter;
+import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RouteDefinition;
-import io.mainstay.gateway.route.Explanation;
+import io.mainstay.gateway.route.RouteExplanation;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.head.web.Bodies;
 import io.mainstay.platform.Clock;
@@ -104,13 +104,13 @@ final class GatewayCalls {
                         "id",
                         Comparator.comparing(io.mainstay.gateway.route.Route::id),
                         "requests",
-                        Comparator.comparingLong(route -> route.figures().requests()),
+                        Comparator.comparingLong(route -> route.metrics().requests()),
                         "serverErrors",
-                        Comparator.comparingLong(route -> route.figures().answers(5)),
+                        Comparator.comparingLong(route -> route.metrics().responses(5)),
                         "running",
-                        Comparator.comparingLong(route -> route.figures().running()),
+                        Comparator.comparingLong(route -> route.metrics().inFlight()),
                         "p99Ms",
-                        Comparator.comparingDouble(route -> route.figures().withinMs(0.99))),
+                        Comparator.comparingDouble(route -> route.metrics().percentileMs(0.99))),
                 route -> GatewayJson.row(route, veil));
     }
 
@@ -156,8 +156,8 @@ final class GatewayCalls {
                                         404, "no-route", "no route leads to lb://" + service, ""));
     }
 
-    private static Change change(AdminRequest request, String what, String digest) {
-        return new Change(request.principal().name(), what, digest);
+    private static ChangeInfo change(AdminRequest request, String what, String digest) {
+        return new ChangeInfo(request.principal().name(), what, digest);
     }
 
     private static void put(AdminRequest request, Gateway gateway) {
@@ -226,13 +226,13 @@ final class GatewayCalls {
                 GatewayLimits.MAX_FILE_BYTES,
                 bytes -> {
                     // The merged plan is stored only if this version is still the present one.
-                    Version base = adds ? gateway.versions().getLast() : null;
+                    PlanVersion base = adds ? gateway.versions().getLast() : null;
                     // Ten thousand routes take longer than an event loop may.
                     Vertx.currentContext()
                             .owner()
                             .executeBlocking(
                                     () ->
-                                            RouteFile.read(
+                                            RouteFileReader.read(
                                                     name,
                                                     bytes,
                                                     variables,
@@ -251,8 +251,8 @@ final class GatewayCalls {
             AdminRequest request,
             Gateway gateway,
             String name,
-            Reading reading,
-            @Nullable Version base,
+            ReadResult reading,
+            @Nullable PlanVersion base,
             boolean tries) {
         List<String> notes = remarks(reading.notes(), name);
         List<String> problems = remarks(reading.problems(), name);
@@ -283,8 +283,8 @@ final class GatewayCalls {
         }
     }
 
-    private static List<String> remarks(List<Remark> remarks, String name) {
-        return remarks.stream().map(remark -> remark.of(name)).toList();
+    private static List<String> remarks(List<Diagnostic> remarks, String name) {
+        return remarks.stream().map(remark -> remark.format(name)).toList();
     }
 
     private static void answer(
@@ -298,7 +298,7 @@ final class GatewayCalls {
                             switch (made) {
                                 case GatewayOutcome.Done done ->
                                         request.answer(200, GatewayJson.done(done, notes));
-                                case GatewayOutcome.Refused(var reason, List<String> sentences) ->
+                                case GatewayOutcome.Rejected(var reason, List<String> sentences) ->
                                         refused(request, status(reason), reason.name(), sentences);
                                 case GatewayOutcome.Unknown(String message) ->
                                         request.error(
@@ -344,10 +344,10 @@ final class GatewayCalls {
         request.body(
                 ROUTE_BYTES,
                 body -> {
-                    Request asked = GatewayJson.request(body, clock.wallMs());
-                    Explanation explained =
-                            Explanation.of(
-                                    gateway.router(), asked, new Limits(clock), this::isRegistered);
+                    GatewayRequest asked = GatewayJson.request(body, clock.wallMs());
+                    RouteExplanation explained =
+                            RouteExplanation.of(
+                                    gateway.router(), asked, new LocalRateLimiter(clock), this::isRegistered);
                     request.answer(
                             200,
                             GatewayJson.explanation(explained, RouteVeil.of(request.principal())));

@@ -1,14 +1,14 @@
 package io.mainstay.head.http;
 
 import io.mainstay.gateway.api.GatewayOutcome;
-import io.mainstay.gateway.api.Version;
-import io.mainstay.gateway.http.Fields;
-import io.mainstay.gateway.http.Request;
+import io.mainstay.gateway.api.PlanVersion;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
-import io.mainstay.gateway.route.Explanation;
+import io.mainstay.gateway.route.RouteExplanation;
 import io.mainstay.gateway.route.Route;
-import io.mainstay.gateway.route.RouteFigures;
+import io.mainstay.gateway.route.RouteMetrics;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,15 +39,15 @@ final class GatewayJson {
         fields.put("order", route.definition().order());
         fields.put("predicates", texts(route.definition().predicates()));
         fields.put("filters", route.definition().filters().stream().map(veil::filter).toList());
-        RouteFigures figures = route.figures();
+        RouteMetrics figures = route.metrics();
         fields.put("requests", figures.requests());
-        fields.put("running", figures.running());
-        fields.put("clientErrors", figures.answers(4));
-        fields.put("serverErrors", figures.answers(5));
+        fields.put("running", figures.inFlight());
+        fields.put("clientErrors", figures.responses(4));
+        fields.put("serverErrors", figures.responses(5));
         fields.put("retries", figures.retries());
-        fields.put("medianMs", figures.withinMs(0.5));
-        fields.put("p99Ms", figures.withinMs(0.99));
-        fields.put("times", figures.times());
+        fields.put("medianMs", figures.percentileMs(0.5));
+        fields.put("p99Ms", figures.percentileMs(0.99));
+        fields.put("times", figures.latencyHistogram());
         return fields;
     }
 
@@ -55,40 +55,40 @@ final class GatewayJson {
     static Map<String, Object> totals(List<Route> routes) {
         long[] times = new long[20];
         for (Route route : routes) {
-            long[] its = route.figures().times();
+            long[] its = route.metrics().latencyHistogram();
             for (int i = 0; i < its.length; i++) {
                 times[i] += its[i];
             }
         }
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("requests", sum(routes, RouteFigures::requests));
-        fields.put("running", sum(routes, RouteFigures::running));
-        fields.put("clientErrors", sum(routes, figures -> figures.answers(4)));
-        fields.put("serverErrors", sum(routes, figures -> figures.answers(5)));
+        fields.put("requests", sum(routes, RouteMetrics::requests));
+        fields.put("running", sum(routes, RouteMetrics::inFlight));
+        fields.put("clientErrors", sum(routes, figures -> figures.responses(4)));
+        fields.put("serverErrors", sum(routes, figures -> figures.responses(5)));
         fields.put("times", times);
         return fields;
     }
 
-    private static long sum(List<Route> routes, ToLongFunction<RouteFigures> figure) {
-        return routes.stream().mapToLong(route -> figure.applyAsLong(route.figures())).sum();
+    private static long sum(List<Route> routes, ToLongFunction<RouteMetrics> figure) {
+        return routes.stream().mapToLong(route -> figure.applyAsLong(route.metrics())).sum();
     }
 
     static Map<String, Object> whole(Route route, RouteVeil veil) {
         Map<String, Object> fields = row(route, veil);
         fields.put("metadata", route.definition().metadata());
-        fields.put("connectTimeoutMs", route.connectMs());
-        fields.put("responseTimeoutMs", route.responseMs());
-        fields.put("longestMs", route.worst().ms());
-        fields.put("longest", route.worst().parts());
+        fields.put("connectTimeoutMs", route.connectTimeoutMs());
+        fields.put("responseTimeoutMs", route.responseTimeoutMs());
+        fields.put("longestMs", route.worstCase().ms());
+        fields.put("longest", route.worstCase().parts());
         return fields;
     }
 
-    static Map<String, Object> version(Version version) {
+    static Map<String, Object> version(PlanVersion version) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("revision", version.revision());
         fields.put("atMs", version.atMs());
-        fields.put("by", version.by());
-        fields.put("what", version.what());
+        fields.put("by", version.author());
+        fields.put("what", version.description());
         fields.put("routes", version.plan().routes().size());
         return fields;
     }
@@ -129,7 +129,7 @@ final class GatewayJson {
     }
 
     /// A request that somebody thinks of.
-    static Request request(JsonBody body, long nowMs) throws BadRequestException {
+    static GatewayRequest request(JsonBody body, long nowMs) throws BadRequestException {
         String method = body.text("method", "GET").toUpperCase(Locale.ROOT);
         String text = body.neededText("url");
         Map<String, String> headers = body.texts("headers");
@@ -138,11 +138,11 @@ final class GatewayJson {
         try {
             URI url = URI.create(text);
             String path = url.getRawPath();
-            Fields fields = new Fields();
+            HeaderFields fields = new HeaderFields();
             String host = url.getRawAuthority();
             fields.add("Host", host == null ? "localhost" : host);
             for (Map.Entry<String, String> header : headers.entrySet()) {
-                if (!Fields.isName(header.getKey()) || !Fields.isValue(header.getValue())) {
+                if (!HeaderFields.isValidName(header.getKey()) || !HeaderFields.isValidValue(header.getValue())) {
                     throw new BadRequestException(
                             "headers",
                             "'" + header.getKey() + "' is no header",
@@ -156,7 +156,7 @@ final class GatewayJson {
             if (!client.matches("[0-9a-fA-F.:]+")) {
                 throw new BadRequestException("client", "client is '" + client + "'", "an address");
             }
-            return new Request(
+            return new GatewayRequest(
                     method,
                     path == null || path.isEmpty() ? "/" : path,
                     url.getRawQuery(),
@@ -170,14 +170,14 @@ final class GatewayJson {
         }
     }
 
-    static Map<String, Object> explanation(Explanation explained, RouteVeil veil) {
+    static Map<String, Object> explanation(RouteExplanation explained, RouteVeil veil) {
         Map<String, Object> fields = new LinkedHashMap<>();
         Route route = explained.route();
         fields.put("route", route == null ? "" : route.id());
-        fields.put("answer", explained.answer());
+        fields.put("answer", explained.directStatus());
         fields.put("target", veil.address(explained.target()));
-        fields.put("longestMs", route == null ? 0 : route.worst().ms());
-        fields.put("longest", route == null ? List.of() : route.worst().parts());
+        fields.put("longestMs", route == null ? 0 : route.worstCase().ms());
+        fields.put("longest", route == null ? List.of() : route.worstCase().parts());
         fields.put("predicates", explained.predicates());
         fields.put("variables", explained.variables());
         fields.put(
@@ -189,32 +189,32 @@ final class GatewayJson {
                                                 "filter",
                                                 veil.filter(step.filter()),
                                                 "changes",
-                                                veil.changes(step.changes()),
+                                                veil.changes(step.requestChanges()),
                                                 "onAnswer",
-                                                step.onAnswer()))
+                                                step.responseChanges()))
                         .toList());
         fields.put(
                 "passedOver",
-                explained.near().stream()
+                explained.nearMatches().stream()
                         .map(
                                 near ->
                                         Map.of(
                                                 "route",
                                                 near.routeId(),
                                                 "missing",
-                                                near.missing(),
+                                                near.firstMismatch(),
                                                 "predicates",
                                                 checks(near)))
                         .toList());
         return fields;
     }
 
-    private static List<Map<String, Object>> checks(Explanation.Near near) {
+    private static List<Map<String, Object>> checks(RouteExplanation.NearMatch near) {
         return near.checks().stream()
                 .map(
                         check ->
                                 Map.<String, Object>of(
-                                        "predicate", check.predicate(), "holds", check.holds()))
+                                        "predicate", check.predicate(), "holds", check.matches()))
                 .toList();
     }
 }

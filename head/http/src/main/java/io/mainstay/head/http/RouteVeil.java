@@ -42,7 +42,7 @@ enum RouteVeil {
                 .forEach(
                         (key, value) -> {
                             boolean isName =
-                                    Clause.isUnnamed(key)
+                                    Clause.isPositional(key)
                                             ? args.isEmpty() && value.indexOf(':') < 0
                                             : key.equalsIgnoreCase("name");
                             args.put(key, isName ? value : HIDDEN);

@@ -8,8 +8,8 @@ public final class BadMessageException extends Exception {
 
     /// @param status that a client gets for it
     /// @param sentence what is wrong with it
-    public BadMessageException(int status, String sentence) {
-        super(sentence, null, false, false);
+    public BadMessageException(int status, String message) {
+        super(message, null, false, false);
         this.status = status;
     }
 

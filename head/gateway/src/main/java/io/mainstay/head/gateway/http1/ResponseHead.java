@@ -1,6 +1,6 @@
 package io.mainstay.head.gateway.http1;
 
-import io.mainstay.gateway.http.Fields;
+import io.mainstay.gateway.http.HeaderFields;
 
 import java.util.Arrays;
 
@@ -11,44 +11,44 @@ import java.util.Arrays;
 /// @param persistent whether the connection can be used again
 /// @param hops whether there are fields that end with this connection
 public record ResponseHead(
-        int status, Fields fields, long length, boolean persistent, boolean hops) {
+        int status, HeaderFields fields, long length, boolean keepAlive, boolean hasHopByHopHeaders) {
 
-    public static final long CHUNKS = -1;
+    public static final long CHUNKED = -1;
     public static final long UNTIL_CLOSE = -2;
 
-    private static final byte[] BEGIN = {'H', 'T', 'T', 'P', '/', '1', '.'};
+    private static final byte[] VERSION_PREFIX = {'H', 'T', 'T', 'P', '/', '1', '.'};
 
     /// Of `HTTP/1.1 200 …`.
-    private static int status(byte[] bytes, int line) throws BadMessageException {
-        boolean good = line >= 12 && Arrays.equals(bytes, 0, 7, BEGIN, 0, 7);
-        good = good && (bytes[7] == '0' || bytes[7] == '1') && bytes[8] == ' ';
+    private static int status(byte[] bytes, int lineEnd) throws BadMessageException {
+        boolean valid = lineEnd >= 12 && Arrays.equals(bytes, 0, 7, VERSION_PREFIX, 0, 7);
+        valid = valid && (bytes[7] == '0' || bytes[7] == '1') && bytes[8] == ' ';
         int status = 0;
-        for (int i = 9; i < 12 && good; i++) {
-            good = bytes[i] >= '0' && bytes[i] <= '9';
+        for (int i = 9; i < 12 && valid; i++) {
+            valid = bytes[i] >= '0' && bytes[i] <= '9';
             status = status * 10 + bytes[i] - '0';
         }
-        if (!good || status < 100 || (line > 12 && bytes[12] != ' ')) {
-            throw HeadText.bad("the answer does not begin as HTTP/1.1 200 does");
+        if (!valid || status < 100 || (lineEnd > 12 && bytes[12] != ' ')) {
+            throw HttpHeadParser.badRequest("the answer does not begin as HTTP/1.1 200 does");
         }
         return status;
     }
 
     /// @param bodiless whether the request was HEAD
-    public static ResponseHead of(byte[] bytes, int end, boolean bodiless)
+    public static ResponseHead parse(byte[] bytes, int end, boolean headRequest)
             throws BadMessageException {
-        HeadText head = new HeadText(bytes, end);
-        int line = head.lineEnd(0);
-        int status = status(bytes, line);
-        boolean modern = bytes[7] == '1';
-        head.readFields(line + 2, true);
-        boolean none = bodiless || status < 200 || status == 204 || status == 304;
+        HttpHeadParser parser = new HttpHeadParser(bytes, end);
+        int lineEnd = parser.lineEnd(0);
+        int status = status(bytes, lineEnd);
+        boolean http11 = bytes[7] == '1';
+        parser.parseHeaders(lineEnd + 2, true);
+        boolean noBody = headRequest || status < 200 || status == 204 || status == 304;
         long length =
-                none ? 0 : head.chunked ? CHUNKS : head.length >= 0 ? head.length : UNTIL_CLOSE;
+                noBody ? 0 : parser.chunked ? CHUNKED : parser.length >= 0 ? parser.length : UNTIL_CLOSE;
         return new ResponseHead(
                 status,
-                head.fields,
+                parser.fields,
                 length,
-                length != UNTIL_CLOSE && !head.closes && (modern || head.keepsAlive),
-                head.hops);
+                length != UNTIL_CLOSE && !parser.connectionClose && (http11 || parser.keepAlive),
+                parser.hasHopByHopHeaders);
     }
 }

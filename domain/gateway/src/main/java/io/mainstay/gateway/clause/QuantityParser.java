@@ -1,0 +1,66 @@
+package io.mainstay.gateway.clause;
+
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Durations and sizes in the forms that Spring takes.
+public final class QuantityParser {
+
+    private static final Pattern PARTS = Pattern.compile("([+-]?\\d+)\\s*([a-zA-Z]*)");
+
+    private QuantityParser() {}
+
+    /// @param what its name, for the sentence of a refusal
+    public static long durationMs(String label, String text) throws BadClauseException {
+        Matcher parts = PARTS.matcher(text.strip());
+        try {
+            if (text.strip().toUpperCase(Locale.ROOT).startsWith("P")) {
+                return Duration.parse(text.strip()).toMillis();
+            }
+            if (parts.matches()) {
+                long number = Long.parseLong(parts.group(1));
+                return switch (parts.group(2).toLowerCase(Locale.ROOT)) {
+                    case "", "ms" -> number;
+                    case "ns" -> number / 1_000_000;
+                    case "us" -> number / 1_000;
+                    case "s" -> Math.multiplyExact(number, 1_000L);
+                    case "m" -> Math.multiplyExact(number, 60_000L);
+                    case "h" -> Math.multiplyExact(number, 3_600_000L);
+                    case "d" -> Math.multiplyExact(number, 86_400_000L);
+                    default -> throw new NumberFormatException("unit");
+                };
+            }
+        } catch (DateTimeParseException | ArithmeticException | NumberFormatException invalid) {
+            // Refused below.
+        }
+        throw new BadClauseException(
+                label + " is '" + text + "', allowed: a duration as 250ms, 5s, 1m or PT5S");
+    }
+
+    /// As [#durationMs] for bytes; `KB` are 1,024, as Spring has it.
+    public static long bytes(String label, String text) throws BadClauseException {
+        Matcher parts = PARTS.matcher(text.strip());
+        try {
+            if (parts.matches()) {
+                long number = Long.parseLong(parts.group(1));
+                int shift =
+                        switch (parts.group(2).toUpperCase(Locale.ROOT)) {
+                            case "", "B" -> 0;
+                            case "KB", "K", "KIB" -> 10;
+                            case "MB", "M", "MIB" -> 20;
+                            case "GB", "G", "GIB" -> 30;
+                            case "TB" -> 40;
+                            default -> throw new NumberFormatException("unit");
+                        };
+                return Math.multiplyExact(number, 1L << shift);
+            }
+        } catch (ArithmeticException | NumberFormatException invalid) {
+            // Refused below.
+        }
+        throw new BadClauseException(
+                label + " is '" + text + "', allowed: a size as 5000, 64KB or 5MB");
+    }
+}

@@ -1,0 +1,180 @@
+package io.mainstay.gateway.file;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Selects the documents of a file that are active, as Spring Boot does.
+///
+/// The active profiles come from the variable `spring.profiles.active`, or else from the documents
+/// without a condition. `spring.profiles.include`, `.group` and `.default` apply.
+final class ProfileSelector {
+
+    private static final int MAX_EXPRESSION_CHARS = 1_000;
+
+    /// Stand for a parenthesized expression that has been evaluated.
+    private static final String TRUE = "\u0001";
+
+    private static final String FALSE = "\u0002";
+
+    /// @param documents the active ones, in file order
+    /// @param profiles the active ones
+    record Selection(List<List<PropertyEntry>> documents, List<String> profiles) {}
+
+    private ProfileSelector() {}
+
+    static Selection select(
+            List<List<PropertyEntry>> documents, Map<String, String> variables, FileDiagnostics diagnostics) {
+        PlaceholderResolver variablesOnly = new PlaceholderResolver(variables, List.of());
+        List<PropertyNode> roots = new ArrayList<>();
+        List<List<PropertyEntry>> common = new ArrayList<>();
+        for (List<PropertyEntry> document : documents) {
+            PropertyNode root = PropertyNode.root(List.of(document), variablesOnly, diagnostics);
+            roots.add(root);
+            if (!condition(root).exists() && !platform(root).exists()) {
+                common.add(document);
+            }
+        }
+        // Without conditions, a profile that only Maven or the environment knows does no harm.
+        FileDiagnostics profileDiagnostics = common.size() == documents.size() ? new FileDiagnostics() : diagnostics;
+        PlaceholderResolver placeholders = new PlaceholderResolver(variables, common);
+        PropertyNode base = PropertyNode.root(common, placeholders, profileDiagnostics);
+        Set<String> active = active(base.child("spring.profiles"), placeholders);
+        String cloud = placeholders.variable("spring.main.cloud-platform");
+        String platform = cloud != null ? cloud : base.child("spring.main.cloud-platform").text("");
+        List<List<PropertyEntry>> selected = new ArrayList<>();
+        for (int i = 0; i < documents.size(); i++) {
+            if (isActive(roots.get(i), active, platform, diagnostics)) {
+                selected.add(documents.get(i));
+            }
+        }
+        return new Selection(selected, List.copyOf(active));
+    }
+
+    private static PropertyNode platform(PropertyNode root) {
+        return root.child("spring.config.activate.on-cloud-platform");
+    }
+
+    /// Returns `on-profile`, or `spring.profiles` as Spring Boot had it before 2.4.
+    private static PropertyNode condition(PropertyNode root) {
+        PropertyNode legacy = root.child("spring.profiles");
+        return legacy.hasValue() || legacy.child("0").exists()
+                ? legacy
+                : root.child("spring.config.activate.on-profile");
+    }
+
+    private static Set<String> active(PropertyNode profiles, PlaceholderResolver placeholders) {
+        String given = placeholders.variable("spring.profiles.active");
+        Deque<String> pending = new ArrayDeque<>(profiles.child("include").texts());
+        pending.addAll(
+                given == null ? profiles.child("active").texts() : List.of(given.split(",", -1)));
+        pending.removeIf(String::isBlank);
+        if (pending.isEmpty()) {
+            PropertyNode defaults = profiles.child("default");
+            pending.addAll(defaults.exists() ? defaults.texts() : List.of("default"));
+        }
+        Set<String> active = new LinkedHashSet<>();
+        while (!pending.isEmpty()) {
+            String profile = pending.removeFirst().strip();
+            if (active.add(profile)) {
+                pending.addAll(profiles.child("group").child(profile).texts());
+            }
+        }
+        return active;
+    }
+
+    private static boolean isActive(
+            PropertyNode root, Set<String> active, String platform, FileDiagnostics diagnostics) {
+        String requiredPlatform = platform(root).text("");
+        if (!requiredPlatform.isEmpty() && !requiredPlatform.equalsIgnoreCase(platform.isEmpty() ? "none" : platform)) {
+            diagnostics.note(
+                    platform(root).line(),
+                    "the part for the platform '%s' is left out; --set spring.main.cloud-platform=%s selects it"
+                            .formatted(requiredPlatform, requiredPlatform));
+            return false;
+        }
+        PropertyNode condition = condition(root);
+        List<String> expressions = condition.texts();
+        if (expressions.isEmpty()) {
+            return true;
+        }
+        for (String key : List.of("active", "include", "default", "group")) {
+            if (root.child("spring.profiles." + key).exists()) {
+                diagnostics.unsupported(
+                        root.child("spring.profiles." + key),
+                        "a document for a profile cannot activate profiles; use spring.profiles.group in the first document");
+            }
+        }
+        boolean matches = false;
+        for (String expression : expressions) {
+            try {
+                matches |= matches(expression, active);
+                checkLetterCase(expression, active, condition, diagnostics);
+            } catch (IllegalArgumentException malformed) {
+                diagnostics.problem(
+                        condition.line(),
+                        condition.key() + " is no profile expression: " + malformed.getMessage());
+            }
+        }
+        if (!matches) {
+            diagnostics.note(
+                    condition.line(),
+                    "the part for the profile '%s' is left out (active: %s); --profile selects others"
+                            .formatted(String.join(",", expressions), String.join(",", active)));
+        }
+        return matches;
+    }
+
+    /// Spring compares profiles exactly, so `Live` for `live` would silently select other routes.
+    private static void checkLetterCase(
+            String expression, Set<String> active, PropertyNode condition, FileDiagnostics diagnostics) {
+        for (String name : expression.split("[\\s&|!()]+", -1)) {
+            if (!active.contains(name) && active.stream().anyMatch(name::equalsIgnoreCase)) {
+                diagnostics.problem(
+                        condition.line(),
+                        "the profile '%s' differs from an active one (%s) in letter case only: spell both the same"
+                                .formatted(name, String.join(",", active)));
+            }
+        }
+    }
+
+    /// Evaluates `a & (b | !c)`, the innermost parentheses first.
+    private static boolean matches(String expression, Set<String> active) {
+        if (expression.length() > MAX_EXPRESSION_CHARS) {
+            throw new IllegalArgumentException("more than " + MAX_EXPRESSION_CHARS + " characters");
+        }
+        String rest = expression;
+        for (int open = rest.lastIndexOf('('); open >= 0; open = rest.lastIndexOf('(')) {
+            int close = rest.indexOf(')', open);
+            if (close < 0) {
+                throw new IllegalArgumentException("a ( has no )");
+            }
+            boolean inner = matchesFlat(rest.substring(open + 1, close), active);
+            rest = rest.substring(0, open) + (inner ? TRUE : FALSE) + rest.substring(close + 1);
+        }
+        return matchesFlat(rest, active);
+    }
+
+    private static boolean matchesFlat(String expression, Set<String> active) {
+        boolean all = expression.contains("&");
+        if (all && expression.contains("|")) {
+            throw new IllegalArgumentException("& and | together need parentheses");
+        }
+        boolean result = all;
+        for (String operand : expression.split("[&|]", -1)) {
+            String name = operand.strip();
+            boolean negated = name.startsWith("!");
+            name = negated ? name.substring(1).strip() : name;
+            if (name.isEmpty() || name.contains(")") || name.contains("!")) {
+                throw new IllegalArgumentException("a profile name is missing or malformed");
+            }
+            boolean matched = negated != (name.equals(TRUE) || active.contains(name));
+            result = all ? result && matched : result || matched;
+        }
+        return result;
+    }
+}

@@ -1,0 +1,36 @@
+package io.mainstay.gateway.file;
+
+import io.mainstay.gateway.plan.GatewayLimits;
+
+/// Bounds the memory that reading one file takes. The limits shrink with the heap, since a node
+/// exits when its heap is exhausted.
+final class RouteFileLimits {
+
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
+    static final long MAX_BYTES = Math.min(GatewayLimits.MAX_FILE_BYTES, HEAP_BYTES / 32);
+
+    /// Properties, after aliases are expanded; a simple route has four.
+    static final long MAX_VALUES = Math.min(2_000_000, HEAP_BYTES / 3_500);
+
+    /// Keys and values, after aliases are expanded.
+    static final long MAX_CHARS = Math.min(64 << 20, HEAP_BYTES / 20);
+
+    static final String ADVICE = "; on a small heap, a larger one raises the limit";
+
+    private RouteFileLimits() {}
+
+    /// Returns what a value counts towards [#MAX_CHARS]. Each comma may become a string.
+    static long chars(String value) {
+        return value.length() + 40 * value.chars().filter(c -> c == ',').count();
+    }
+
+    static void check(long values, long chars, int line) throws RouteFileException {
+        if (values > MAX_VALUES || chars > MAX_CHARS) {
+            throw new RouteFileException(
+                    line,
+                    "the file expands to more than %,d values or %,d characters%s"
+                            .formatted(MAX_VALUES, MAX_CHARS, ADVICE));
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.mainstay.gateway.filter;
+
+import io.mainstay.gateway.clause.ClauseArguments;
+import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.http.HttpStatuses;
+import io.mainstay.gateway.plan.Clause;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/// `CircuitBreaker`: after too many failures nobody is asked for a while, and another path answers. The figures are those of resilience4j, and its settings are read.
+///
+/// @param name those of one name share one state
+/// @param fallback path that a route of the gateway answers; `null`: the failure is told
+/// @param statuses answers that count as failures
+/// @param window how many of the last calls are looked at
+/// @param least calls before anything is judged
+/// @param failurePercent above it the breaker opens
+/// @param openMs how long nobody is asked
+/// @param trials calls that are let through then, to see
+/// @param timeoutMs a call that takes longer has failed; 0: for ever
+public record CircuitBreakerFilter(
+        String name,
+        @Nullable VariableTemplate fallback,
+        Set<Integer> statuses,
+        int windowSize,
+        int minCalls,
+        double failurePercent,
+        long openMs,
+        int halfOpenCalls,
+        long timeoutMs)
+        implements RouteFilter {
+
+    private static final String SETTINGS = "resilience4j.circuitbreaker.";
+    private static final String TIME_LIMITER_SETTINGS = "resilience4j.timelimiter.";
+
+    static CircuitBreakerFilter of(Clause clause, String routeId, PlanSettings settings)
+            throws BadClauseException {
+        ClauseArguments args = ClauseArguments.of(clause, "name", "fallbackUri");
+        String name = args.text("name", routeId);
+        String fallback = args.text("fallbackUri");
+        if (fallback != null && !fallback.matches("forward:/.*")) {
+            throw args.invalid("fallbackUri", fallback, "forward:/path");
+        }
+        Set<Integer> statuses = new HashSet<>();
+        for (String status : args.texts("statusCodes")) {
+            int code = HttpStatuses.parse(status).orElse(0);
+            if (code == 0) {
+                throw args.invalid("statusCodes", status, "numbers or names as BAD_GATEWAY");
+            }
+            statuses.add(code);
+        }
+        args.flag("resumeWithoutError", false);
+        args.rejectUnknown();
+        int window = (int) number(settings, SETTINGS, name, "sliding-window-size", 100, 1, 10_000);
+        return new CircuitBreakerFilter(
+                name,
+                fallback == null ? null : VariableTemplate.of(fallback.substring("forward:".length())),
+                Set.copyOf(statuses),
+                window,
+                Math.min(
+                        window,
+                        (int)
+                                number(
+                                        settings,
+                                        SETTINGS,
+                                        name,
+                                        "minimum-number-of-calls",
+                                        100,
+                                        1,
+                                        10_000)),
+                number(settings, SETTINGS, name, "failure-rate-threshold", 50, 0, 100),
+                duration(settings, SETTINGS, name, "wait-duration-in-open-state", 60_000),
+                (int)
+                        number(
+                                settings,
+                                SETTINGS,
+                                name,
+                                "permitted-number-of-calls-in-half-open-state",
+                                10,
+                                1,
+                                10_000),
+                duration(settings, TIME_LIMITER_SETTINGS, name, "timeout-duration", 1_000));
+    }
+
+    private static @Nullable String setting(
+            PlanSettings settings, String prefix, String name, String key) {
+        String instanceValue = settings.text(prefix + "instances." + name + "." + key);
+        if (instanceValue != null) {
+            return instanceValue;
+        }
+        String base = settings.text(prefix + "instances." + name + ".base-config", "default");
+        String baseValue = settings.text(prefix + "configs." + base + "." + key);
+        return baseValue != null ? baseValue : settings.text(prefix + "configs.default." + key);
+    }
+
+    private static double number(
+            PlanSettings settings,
+            String prefix,
+            String name,
+            String key,
+            double defaultValue,
+            double min,
+            double max)
+            throws BadClauseException {
+        String text = setting(settings, prefix, name, key);
+        try {
+            double number = text == null ? defaultValue : Double.parseDouble(text);
+            if (number >= min && number <= max) {
+                return number;
+            }
+        } catch (NumberFormatException notANumber) {
+            // Refused below, as one out of range.
+        }
+        throw new BadClauseException(
+                "%s of the circuit breaker %s is '%s', allowed: %.0f to %.0f"
+                        .formatted(key, name, text, min, max));
+    }
+
+    private static long duration(
+            PlanSettings settings, String prefix, String name, String key, long defaultValue)
+            throws BadClauseException {
+        String text = setting(settings, prefix, name, key);
+        return text == null
+                ? defaultValue
+                : io.mainstay.gateway.clause.QuantityParser.durationMs(
+                        key + " of the circuit breaker " + name, text);
+    }
+
+    /// Whether both open and close by the same thresholds. Routes that name one circuit breaker
+    /// share its state, whatever their fallbacks and status codes.
+    public boolean hasSameThresholds(CircuitBreakerFilter other) {
+        return windowSize == other.windowSize
+                && minCalls == other.minCalls
+                && failurePercent == other.failurePercent
+                && openMs == other.openMs
+                && halfOpenCalls == other.halfOpenCalls;
+    }
+
+    /// The path that answers instead, for a request whose patterns captured `variables`.
+    public @Nullable String fallbackPath(Map<String, String> variables) {
+        return fallback == null ? null : fallback.toPath(variables);
+    }
+}

@@ -1,0 +1,225 @@
+package io.mainstay.gateway.route;
+
+import io.mainstay.gateway.caller.Caller;
+import io.mainstay.gateway.filter.DirectResponse;
+import io.mainstay.gateway.filter.FilterContext;
+import io.mainstay.gateway.filter.TokenLeaseCache;
+import io.mainstay.gateway.filter.LocalRateLimiter;
+import io.mainstay.gateway.filter.FilterServices;
+import io.mainstay.gateway.filter.IdempotencyStore;
+import io.mainstay.gateway.filter.BulkheadRegistry;
+import io.mainstay.gateway.filter.RouteFilter;
+import io.mainstay.gateway.filter.RequestBodyAccess;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.plan.Clause;
+import io.mainstay.gateway.token.TokenVerdict;
+import io.mainstay.platform.Clock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/// What would become of a request: the routes that nearly fit, the one that does, and what each of its filters changes. Nothing is sent.
+///
+/// @param near routes that come first and whose path fits, with what does not hold
+/// @param route the one that fits; `null`: none does
+/// @param predicates of that route; all hold
+/// @param variables what its patterns captured
+/// @param steps what its filters do on the way to the service
+/// @param answer status that the gateway answers with itself; 0: the request goes on
+/// @param target where it goes, with its path as the service sees it; empty: nowhere
+public record RouteExplanation(
+        List<NearMatch> nearMatches,
+        @Nullable Route route,
+        List<String> predicates,
+        TreeMap<String, String> variables,
+        List<FilterStep> steps,
+        int directStatus,
+        String target) {
+
+    private static final int MAX_NEAR_MATCHES = 20;
+
+    /// Every request is a first one.
+    private static final IdempotencyStore NO_OP_IDEMPOTENCY_STORE =
+            new IdempotencyStore() {
+                @Override
+                public CompletableFuture<Claim> claim(
+                        String id, String fingerprint, long ttlMs, long waitMs) {
+                    return CompletableFuture.completedFuture(new Claim.First());
+                }
+
+                @Override
+                public void complete(String id, String fingerprint, DirectResponse response) {
+                    // Nothing was sent.
+                }
+
+                @Override
+                public void release(String id) {
+                    // Nothing was claimed.
+                }
+            };
+
+    /// @param checks all predicates of the route
+    public record NearMatch(String routeId, List<PredicateResult> checks) {
+
+        /// The first predicate that does not hold.
+        public String firstMismatch() {
+            return checks.stream()
+                    .filter(check -> !check.matches)
+                    .map(PredicateResult::predicate)
+                    .findFirst()
+                    .orElse("");
+        }
+    }
+
+    /// @param predicate as it was written
+    public record PredicateResult(String predicate, boolean matches) {}
+
+    /// @param filter as it was written
+    /// @param changes of the request, one for each line that is new or gone
+    /// @param onAnswer the same of a plain answer with status 200
+    public record FilterStep(String filter, List<String> requestChanges, List<String> responseChanges) {}
+
+    /// @param limits of the caller's own, so that a question takes nothing from anybody
+    /// @param isRegistered whether there is a service, by its name in capitals
+    public static RouteExplanation of(
+            Router router, GatewayRequest request, LocalRateLimiter rateLimiter, Predicate<String> isRegistered) {
+        Route route = router.route(request, isRegistered);
+        TreeMap<String, String> variables = new TreeMap<>(request.variables());
+        List<NearMatch> nearMatches = nearMatches(router, request, route);
+        if (route == null) {
+            return new RouteExplanation(nearMatches, null, List.of(), variables, List.of(), 404, "");
+        }
+        request.clearVariables();
+        request.addVariables(variables);
+        FilterContext context =
+                new FilterContext(
+                        request,
+                        route.id(),
+                        new FilterServices(
+                                rateLimiter,
+                                new TokenLeaseCache(
+                                        (_, _, _, requested) ->
+                                                CompletableFuture.completedFuture(requested),
+                                        fixedClock(request.nowMs())),
+                                (_, _, _) ->
+                                        new TokenVerdict.Valid(new Caller("somebody", Map.of())),
+                                NO_OP_IDEMPOTENCY_STORE,
+                                new BulkheadRegistry()),
+                        RequestBodyAccess.NONE);
+        List<String> clauses = new ArrayList<>();
+        if (route.filters().size()
+                > RouterBuilder.filterOrder(router.plan(), route.definition()).size()) {
+            clauses.add("RequireToken");
+        }
+        RouterBuilder.filterOrder(router.plan(), route.definition())
+                .forEach(clause -> clauses.add(clause.text()));
+        List<FilterStep> steps = new ArrayList<>();
+        int earlyStatus = 0;
+        for (int i = 0; i < route.filters().size() && earlyStatus == 0; i++) {
+            RouteFilter filter = route.filters().get(i);
+            List<String> before = lines(request);
+            DirectResponse response = filter.before(context);
+            List<String> changes = diff(before, lines(request));
+            if (response != null) {
+                earlyStatus = response.status();
+                changes.add("answers with " + earlyStatus);
+            }
+            steps.add(new FilterStep(clauses.get(i), changes, new ArrayList<>()));
+        }
+        int status = earlyStatus == 0 ? directStatus(route, context, steps) : earlyStatus;
+        String to = context.target() == null ? route.uri().toString() : context.target().toString();
+        boolean respondsDirectly = earlyStatus > 0 || (context.target() == null && route.uri().scheme().equals("no"));
+        return new RouteExplanation(
+                nearMatches,
+                route,
+                route.definition().predicates().stream().map(Clause::text).toList(),
+                variables,
+                steps,
+                respondsDirectly ? status : 0,
+                respondsDirectly ? "" : context.target() == null ? to + request.target() : to);
+    }
+
+    /// Filters see an answer in the opposite order. Returns the status that they leave.
+    private static int directStatus(Route route, FilterContext context, List<FilterStep> steps) {
+        GatewayResponse response = new GatewayResponse(200, new HeaderFields());
+        response.fields().add("Content-Type", "application/json");
+        context.extraResponseHeaders().forEach(response.fields()::add);
+        for (int i = steps.size() - 1; i >= 0; i--) {
+            List<String> before = lines(response);
+            route.filters().get(i).after(context, response);
+            steps.get(i).responseChanges().addAll(diff(before, lines(response)));
+        }
+        return response.status();
+    }
+
+    private static List<String> lines(GatewayResponse response) {
+        List<String> lines = new ArrayList<>();
+        lines.add("status " + response.status());
+        response.fields().forEach((name, value) -> lines.add(name + ": " + value));
+        return lines;
+    }
+
+    private static Clock fixedClock(long nowMs) {
+        return new Clock() {
+            @Override
+            public long wallMs() {
+                return nowMs;
+            }
+
+            @Override
+            public long nanoTime() {
+                return nowMs * 1_000_000;
+            }
+        };
+    }
+
+    private static List<NearMatch> nearMatches(Router router, GatewayRequest request, @Nullable Route chosen) {
+        List<NearMatch> nearMatches = new ArrayList<>();
+        for (Route route : router.routes()) {
+            if (route.equals(chosen) || nearMatches.size() == MAX_NEAR_MATCHES) {
+                break;
+            }
+            boolean path =
+                    route.predicates().stream()
+                            .filter(predicate -> !predicate.paths().isEmpty())
+                            .allMatch(predicate -> predicate.test(request));
+            if (path) {
+                List<PredicateResult> checks = new ArrayList<>();
+                for (int i = 0; i < route.predicates().size(); i++) {
+                    checks.add(
+                            new PredicateResult(
+                                    route.definition().predicates().get(i).text(),
+                                    route.predicates().get(i).test(request)));
+                }
+                nearMatches.add(new NearMatch(route.id(), checks));
+            }
+        }
+        return nearMatches;
+    }
+
+    private static List<String> lines(GatewayRequest request) {
+        List<String> lines = new ArrayList<>();
+        lines.add(request.method() + " " + request.target());
+        request.fields().forEach((name, value) -> lines.add(name + ": " + value));
+        return lines;
+    }
+
+    private static List<String> diff(List<String> before, List<String> after) {
+        List<String> changes = new ArrayList<>();
+        before.stream()
+                .filter(line -> !after.contains(line))
+                .forEach(line -> changes.add("- " + line));
+        after.stream()
+                .filter(line -> !before.contains(line))
+                .forEach(line -> changes.add("+ " + line));
+        return changes;
+    }
+}

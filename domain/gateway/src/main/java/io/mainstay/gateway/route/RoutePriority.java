@@ -1,0 +1,53 @@
+package io.mainstay.gateway.route;
+
+import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.filter.PlanSettings;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Locale;
+
+/// How much a route matters when the gateway has too much to do: metadata `rank`. The lowest are turned away first, and come back by themselves.
+public enum RoutePriority {
+    LOW,
+    NORMAL,
+    HIGH;
+
+    private static final String ALLOWED = "low, normal, high";
+
+    static RoutePriority of(@Nullable String text, String key) throws BadClauseException {
+        try {
+            return text == null ? NORMAL : valueOf(text.strip().toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException unknown) {
+            throw new BadClauseException(key + " is '" + text + "', allowed: " + ALLOWED);
+        }
+    }
+
+    /// What is turned away.
+    ///
+    /// @param mostRequests under way at once on this node, above which `low` goes; `normal` at half as many more, `high` at twice as many; 0: no limit
+    /// @param ordered by an operator: this rank and those below; `null`: none
+    public record LoadShedding(int maxRequests, @Nullable RoutePriority forcedUpTo) {
+
+        static LoadShedding of(PlanSettings settings) throws BadClauseException {
+            String forced = settings.text("load.shed");
+            double max = settings.number("load.most-requests", 0);
+            if (max < 0 || max > 1_000_000) {
+                throw new BadClauseException(
+                        "load.most-requests is %.0f, allowed: 0 to 1000000".formatted(max));
+            }
+            return new LoadShedding(
+                    (int) max, forced == null || forced.equals("none") ? null : of(forced));
+        }
+
+        private static RoutePriority of(String forced) throws BadClauseException {
+            return RoutePriority.of(forced, "load.shed");
+        }
+
+        /// @param running requests under way on this node
+        public boolean shouldShed(RoutePriority priority, int inFlight) {
+            return forcedUpTo != null && priority.compareTo(forcedUpTo) <= 0
+                    || maxRequests > 0 && inFlight > maxRequests * (2L + priority.ordinal()) / 2;
+        }
+    }
+}

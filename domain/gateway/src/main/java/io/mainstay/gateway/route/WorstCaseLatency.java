@@ -1,0 +1,79 @@
+package io.mainstay.gateway.route;
+
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
+import io.mainstay.gateway.filter.RetryFilter;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// How long a request can take until its answer begins, if everything goes wrong as slowly as it may.
+///
+/// @param ms 0: there is no bound
+/// @param parts what it is made of, for people
+public record WorstCaseLatency(long ms, List<String> parts) {
+
+    /// Instances that are tried without a retry of the route, if they take no connection.
+    public static final int MAX_CONNECT_ATTEMPTS = 3;
+
+    /// What is to be said of a route whose circuit breaker ends a call before its retries can; empty: they fit in.
+    public static String truncatedRetriesWarning(Route route) {
+        CircuitBreakerFilter breaker = route.breaker();
+        if (breaker == null || breaker.timeoutMs() == 0 || route.retry() == null) {
+            return "";
+        }
+        List<String> parts = new ArrayList<>();
+        long attempts = attemptsMs(route, parts);
+        return attempts <= breaker.timeoutMs()
+                ? ""
+                : "the circuit breaker's time limit is %d ms, but the attempts can take %d ms: %s"
+                        .formatted(breaker.timeoutMs(), attempts, String.join(", ", parts));
+    }
+
+    /// @param totalMs for all attempts together; 0: they are not bounded so
+    static WorstCaseLatency of(Route route, long totalMs) {
+        List<String> parts = new ArrayList<>();
+        long sum = attemptsMs(route, parts);
+        CircuitBreakerFilter breaker = route.breaker();
+        long limitMs = breaker == null ? 0 : breaker.timeoutMs();
+        sum = cap(sum, limitMs, "the circuit breaker's time limit", parts);
+        return new WorstCaseLatency(cap(sum, totalMs, "total-timeout", parts), List.copyOf(parts));
+    }
+
+    /// @return milliseconds for all of them; 0: they have no bound
+    private static long attemptsMs(Route route, List<String> parts) {
+        long sum = 0;
+        RetryFilter retry = route.retry();
+        int attempts = retry == null ? 1 : retry.retries() + 1;
+        if (route.responseTimeoutMs() > 0) {
+            long attemptMs = route.connectTimeoutMs() + route.responseTimeoutMs();
+            sum = attempts * attemptMs;
+            parts.add(
+                    "%d x (%d ms to connect + %d ms for an answer)"
+                            .formatted(attempts, route.connectTimeoutMs(), route.responseTimeoutMs()));
+            if (route.uri().scheme().equals("lb") && attempts < MAX_CONNECT_ATTEMPTS) {
+                long failoverMs = (long) (MAX_CONNECT_ATTEMPTS - attempts) * route.connectTimeoutMs();
+                sum += failoverMs;
+                parts.add(failoverMs + " ms for instances that take no connection");
+            }
+            long backoffMs = 0;
+            for (int i = 1; i < attempts && retry != null; i++) {
+                backoffMs += retry.backoffMs(i, 1);
+            }
+            if (backoffMs > 0) {
+                sum += backoffMs;
+                parts.add(backoffMs + " ms of pauses");
+            }
+        } else {
+            parts.add("no response-timeout");
+        }
+        return sum;
+    }
+
+    private static long cap(long sum, long limitMs, String limitName, List<String> parts) {
+        if (limitMs > 0 && (sum == 0 || sum > limitMs)) {
+            parts.add("cut to " + limitMs + " ms by " + limitName);
+            return limitMs;
+        }
+        return sum;
+    }
+}

@@ -1,0 +1,32 @@
+package io.mainstay.gateway;
+
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.GatewayRequest;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+
+/// Requests for tests.
+public final class TestRequests {
+
+    private TestRequests() {}
+
+    /// @param target path and query
+    /// @param fields names and values in turn
+    public static GatewayRequest of(String method, String target, String... fields) {
+        HeaderFields all = new HeaderFields();
+        for (int i = 0; i < fields.length; i += 2) {
+            all.add(fields[i], fields[i + 1]);
+        }
+        int mark = target.indexOf('?');
+        return new GatewayRequest(
+                method,
+                mark < 0 ? target : target.substring(0, mark),
+                mark < 0 ? null : target.substring(mark + 1),
+                all,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 40_000),
+                false,
+                8000,
+                1_700_000_000_000L);
+    }
+}

@@ -1,0 +1,112 @@
+package io.mainstay.head.gateway;
+
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
+import io.mainstay.platform.Clock;
+
+import java.util.BitSet;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The circuit breakers of this node, by name. Thread-safe.
+///
+/// ```
+/// CLOSED ──too many failures──► OPEN ──after a while──► HALF_OPEN ──all trials good──► CLOSED
+///                                 ▲─────too many trials fail─────────┘
+/// ```
+final class CircuitBreakerRegistry {
+
+    private final Clock clock;
+    private final Map<String, CircuitBreaker> breakers = new ConcurrentHashMap<>();
+
+    CircuitBreakerRegistry(Clock clock) {
+        this.clock = clock;
+    }
+
+    CircuitBreaker breakerFor(CircuitBreakerFilter filter) {
+        CircuitBreaker existing = breakers.get(filter.name());
+        return existing != null && existing.filter.hasSameThresholds(filter)
+                ? existing
+                : breakers.compute(
+                        filter.name(),
+                        (_, old) ->
+                                old != null && old.filter.hasSameThresholds(filter)
+                                        ? old
+                                        : new CircuitBreaker(filter, clock));
+    }
+
+    enum State {
+        CLOSED,
+        OPEN,
+        HALF_OPEN
+    }
+
+    /// The last calls of one name, and what follows from them.
+    static final class CircuitBreaker {
+
+        private final CircuitBreakerFilter filter;
+        private final Clock clock;
+        private final BitSet failed;
+        private State state = State.CLOSED;
+        private int calls;
+        private int nextSlot;
+        private int trials;
+        private long openUntilNanos;
+
+        CircuitBreaker(CircuitBreakerFilter filter, Clock clock) {
+            this.filter = filter;
+            this.clock = clock;
+            this.failed = new BitSet(filter.windowSize());
+        }
+
+        /// Whether a call may go on. One that may must be told of by [#ended].
+        synchronized boolean tryAcquire() {
+            if (state == State.OPEN && openUntilNanos - clock.nanoTime() <= 0) {
+                transitionTo(State.HALF_OPEN);
+            }
+            return switch (state) {
+                case CLOSED -> true;
+                case OPEN -> false;
+                case HALF_OPEN -> trials++ < filter.halfOpenCalls();
+            };
+        }
+
+        synchronized void recordResult(boolean success) {
+            if (state == State.OPEN) {
+                return;
+            }
+            int window = state == State.HALF_OPEN ? filter.halfOpenCalls() : filter.windowSize();
+            failed.set(nextSlot, !success);
+            nextSlot = (nextSlot + 1) % window;
+            calls = Math.min(calls + 1, window);
+            int minCalls = state == State.HALF_OPEN ? filter.halfOpenCalls() : filter.minCalls();
+            if (calls >= minCalls) {
+                boolean thresholdReached = failed.cardinality() * 100.0 / calls >= filter.failurePercent();
+                if (thresholdReached) {
+                    transitionTo(State.OPEN);
+                    openUntilNanos = clock.nanoTime() + filter.openMs() * 1_000_000;
+                } else if (state == State.HALF_OPEN) {
+                    transitionTo(State.CLOSED);
+                }
+            }
+        }
+
+        /// Nobody knows how a call that passed has ended: its client is gone.
+        synchronized void releasePermit() {
+            if (state == State.HALF_OPEN && trials > 0) {
+                trials--;
+            }
+        }
+
+        private void transitionTo(State newState) {
+            state = newState;
+            failed.clear();
+            calls = 0;
+            nextSlot = 0;
+            trials = 0;
+        }
+
+        synchronized State state() {
+            return state;
+        }
+    }
+}

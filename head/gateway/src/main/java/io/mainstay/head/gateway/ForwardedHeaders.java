@@ -1,0 +1,107 @@
+package io.mainstay.head.gateway;
+
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.route.Router;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// What a service is told of the client: `X-Forwarded-For`, `-Proto`, `-Port`, `-Host`, `-Prefix`, and `Forwarded` where an operator names trusted proxies; its certificate in `Client-Cert`.
+///
+/// What a client says of itself does not count unless it is a trusted proxy: it is taken away.
+final class ForwardedHeaders {
+
+    private static final String[] NAMES = {
+        "x-forwarded-for",
+        "x-forwarded-proto",
+        "x-forwarded-prefix",
+        "x-forwarded-port",
+        "x-forwarded-host",
+        "forwarded"
+    };
+
+    private ForwardedHeaders() {}
+
+    /// @param original path that the client asked for
+    static void write(GatewayRequest request, Router router, DownstreamClient from, String originalPath) {
+        String client = from.address();
+        HeaderFields fields = request.fields();
+        boolean trusted = router.isTrustedProxy(client);
+        if (!trusted) {
+            for (String name : NAMES) {
+                fields.remove(name);
+            }
+        }
+        ClientCertificateResolver.writeHeader(fields, request.certificate());
+        String host = from.host();
+        int colon = host.lastIndexOf(':');
+        boolean hasPort = colon > host.lastIndexOf(']');
+        String defaultPort = request.secure() ? "443" : "80";
+        String port = hasPort ? host.substring(colon + 1) : defaultPort;
+        String proto = request.secure() ? "https" : "http";
+        append(fields, trusted, "X-Forwarded-For", client);
+        append(fields, trusted, "X-Forwarded-Proto", proto);
+        String prefix = strippedPrefix(originalPath, request.path());
+        if (!prefix.isEmpty()) {
+            append(fields, trusted, "X-Forwarded-Prefix", prefix);
+        }
+        append(fields, trusted, "X-Forwarded-Port", port);
+        String forwardedHost = hasPort && port.equals(defaultPort) ? host.substring(0, colon) : host;
+        if (!forwardedHost.isEmpty()) {
+            append(fields, trusted, "X-Forwarded-Host", forwardedHost);
+        }
+        if (router.hasTrustedProxies()) {
+            fields.add(
+                    "Forwarded",
+                    "proto=%s;host=%s;for=\"%s\""
+                            .formatted(
+                                    proto,
+                                    host.indexOf(':') >= 0 ? "\"" + host + "\"" : host,
+                                    (client.indexOf(':') >= 0 ? "[" + client + "]" : client)
+                                            + ":"
+                                            + request.client().getPort()));
+        }
+    }
+
+    /// Copies the headers that [#write] adds to.
+    static HeaderFields save(HeaderFields fields) {
+        HeaderFields saved = new HeaderFields();
+        for (String name : NAMES) {
+            for (int i = fields.find(name, 0); i >= 0; i = fields.find(name, i + 1)) {
+                saved.add(fields.name(i), fields.value(i));
+            }
+        }
+        return saved;
+    }
+
+    static void restore(HeaderFields fields, HeaderFields saved) {
+        for (String name : NAMES) {
+            fields.remove(name);
+        }
+        saved.forEach(fields::add);
+    }
+
+    /// What was taken from the beginning of the path.
+    private static String strippedPrefix(String originalPath, String path) {
+        String before = withoutTrailingSlash(originalPath);
+        String after = withoutTrailingSlash(path);
+        return before.length() > after.length() && before.endsWith(after)
+                ? before.substring(0, before.length() - after.length())
+                : "";
+    }
+
+    private static String withoutTrailingSlash(String path) {
+        return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+    }
+
+    private static void append(HeaderFields fields, boolean trusted, String name, String value) {
+        if (trusted && fields.has(name)) {
+            List<String> values = new ArrayList<>(fields.all(name));
+            values.add(value);
+            fields.set(name, String.join(",", values));
+        } else {
+            fields.add(name, value);
+        }
+    }
+}

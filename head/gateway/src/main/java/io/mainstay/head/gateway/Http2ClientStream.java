@@ -1,0 +1,320 @@
+package io.mainstay.head.gateway;
+
+import io.mainstay.gateway.filter.DirectResponse;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.head.gateway.http1.BadMessageException;
+import io.mainstay.head.gateway.http1.RequestHead;
+import io.mainstay.head.gateway.http1.Http2HeaderConverter;
+import io.mainstay.head.gateway.upstream.UpstreamChannel;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
+import io.netty.handler.codec.http2.Http2DataFrame;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.ScheduledFuture;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// One request over HTTP/2. The codec gives each a channel of its own, on the event loop of its connection.
+final class Http2ClientStream extends ChannelInboundHandlerAdapter implements DownstreamClient {
+
+    /// What every connection of HTTP/2 begins with.
+    private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
+
+    /// So many of them are in no method of HTTP/1.1.
+    private static final int MIN_PREFACE_BYTES = 4;
+
+    private static final int MAX_STREAMS = 256;
+    private static final int MAX_HEAD_BYTES = 32 << 10;
+    private static final int WINDOW_BYTES = 256 << 10;
+
+    private final GatewayResources resources;
+    private final EventLoopResources loop;
+    private final InetSocketAddress remote;
+    private final boolean secure;
+    private final @Nullable X509Certificate certificate;
+    private @Nullable ChannelHandlerContext context;
+    private @Nullable ProxyExchange exchange;
+    private String host = "";
+    private boolean reading;
+
+    /// Whether its head has come: what follows are trailers, also if the answer was given before.
+    private boolean headReceived;
+
+    private Http2ClientStream(
+            GatewayResources resources,
+            EventLoopResources loop,
+            InetSocketAddress remote,
+            boolean secure,
+            @Nullable X509Certificate certificate) {
+        this.resources = resources;
+        this.loop = loop;
+        this.remote = remote;
+        this.secure = secure;
+        this.certificate = certificate;
+    }
+
+    /// Whether the first bytes of a connection are those of HTTP/2.
+    static boolean startsWithPreface(ByteBuf in) {
+        return in.readableBytes() >= MIN_PREFACE_BYTES && matchesPreface(in);
+    }
+
+    /// Whether they may become those.
+    static boolean isPartialPreface(ByteBuf in) {
+        return in.readableBytes() < MIN_PREFACE_BYTES && matchesPreface(in);
+    }
+
+    private static boolean matchesPreface(ByteBuf in) {
+        int length = Math.min(in.readableBytes(), PREFACE.length);
+        for (int i = 0; i < length; i++) {
+            if (in.getByte(in.readerIndex() + i) != PREFACE[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Puts HTTP/2 in the place of the handler that has read `first`.
+    static void switchToHttp2(
+            ChannelHandlerContext from,
+            ByteBuf first,
+            GatewayResources resources,
+            Function<EventLoop, EventLoopResources> loops) {
+        EventLoopResources loop = loops.apply(from.channel().eventLoop());
+        InetSocketAddress remote = (InetSocketAddress) from.channel().remoteAddress();
+        boolean secure = from.pipeline().get(SslHandler.class) != null;
+        X509Certificate certificate = ClientCertificateResolver.fromConnection(from.pipeline());
+        from.pipeline()
+                .addLast(
+                        Http2FrameCodecBuilder.forServer()
+                                .initialSettings(
+                                        Http2Settings.defaultSettings()
+                                                .maxConcurrentStreams(MAX_STREAMS)
+                                                .maxHeaderListSize(MAX_HEAD_BYTES)
+                                                .initialWindowSize(WINDOW_BYTES))
+                                .build(),
+                        new Http2MultiplexHandler(
+                                new ChannelInitializer<Channel>() {
+                                    @Override
+                                    protected void initChannel(Channel stream) {
+                                        stream.pipeline()
+                                                .addLast(
+                                                        new Http2ClientStream(
+                                                                resources,
+                                                                loop,
+                                                                remote,
+                                                                secure,
+                                                                certificate));
+                                    }
+                                }));
+        from.fireChannelRead(first);
+        from.pipeline().remove(from.handler());
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+    }
+
+    ChannelHandlerContext context() {
+        return io.mainstay.common.Check.present(context, "a stream without a channel");
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext from, Object message) {
+        reading = true;
+        ProxyExchange current = exchange;
+        if (message instanceof Http2HeadersFrame headers) {
+            if (isMalformed(headers)) {
+                // The end of the stream tells the exchange.
+                from.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.PROTOCOL_ERROR));
+                return;
+            }
+            if (!headReceived) {
+                headReceived = true;
+                startExchange(headers);
+            }
+            if (headers.isEndStream() && exchange != null) {
+                exchange.onRequestEnd();
+            }
+        } else if (message instanceof Http2DataFrame data && current != null) {
+            boolean endStream = data.isEndStream();
+            current.onRequestBody(data.content());
+            if (endStream) {
+                current.onRequestEnd();
+            }
+        } else {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    /// RFC 9113, 8.1 and 8.3.1: a head says what is asked, trailers end the request and say nothing of that kind.
+    private boolean isMalformed(Http2HeadersFrame frame) {
+        Http2Headers headers = frame.headers();
+        if (headReceived) {
+            return !frame.isEndStream()
+                    || headers.names().stream().anyMatch(Http2ClientStream::isPseudoHeader);
+        }
+        return headers.method() == null
+                || (!"CONNECT".contentEquals(headers.method())
+                        && (headers.scheme() == null || headers.path() == null));
+    }
+
+    /// Whether HTTP/1.1 has it on its first line.
+    private static boolean isPseudoHeader(CharSequence name) {
+        return !name.isEmpty() && name.charAt(0) == ':';
+    }
+
+    private void startExchange(Http2HeadersFrame frame) {
+        Http2ResponseWriter writer = new Http2ResponseWriter(this);
+        try {
+            RequestHead head = parseHead(frame);
+            GatewayRequest request =
+                    new GatewayRequest(
+                            head.method(),
+                            head.path(),
+                            head.query(),
+                            head.fields(),
+                            remote,
+                            secure,
+                            0,
+                            resources.clock().wallMs());
+            host = request.host();
+            request.randomValue(loop.random().nextDouble());
+            ProxyExchange newExchange = new ProxyExchange(this, writer, resources, loop, head, request);
+            exchange = newExchange;
+            newExchange.start();
+        } catch (BadMessageException e) {
+            DirectResponse errorResponse =
+                    GatewayErrors.of(
+                            e.status(), "bad-request", String.valueOf(e.getMessage()), null);
+            writer.writeLocal(errorResponse);
+        }
+    }
+
+    private static RequestHead parseHead(Http2HeadersFrame frame) throws BadMessageException {
+        Http2Headers headers = frame.headers();
+        HeaderFields fields = Http2HeaderConverter.convert(headers);
+        String authority = headers.authority() == null ? "" : headers.authority().toString();
+        if (!authority.isEmpty()) {
+            fields.set("host", authority);
+        }
+        return RequestHead.fromHttp2(
+                String.valueOf(headers.method()),
+                String.valueOf(headers.path()),
+                fields,
+                frame.isEndStream());
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext from) {
+        reading = false;
+        UpstreamChannel upstream = exchange == null ? null : exchange.upstream();
+        if (upstream != null) {
+            upstream.flush();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext from) {
+        if (exchange != null) {
+            exchange.onClientWritabilityChanged(from.channel().isWritable());
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext from) {
+        if (exchange != null) {
+            exchange.onClientDisconnected();
+            exchange = null;
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext from, Throwable cause) {
+        if (!(cause instanceof Http2Exception)) {
+            from.close();
+        }
+        // Otherwise the codec closes the stream, and tells the client what was wrong.
+    }
+
+    @Override
+    public String address() {
+        return remote.getAddress().getHostAddress();
+    }
+
+    @Override
+    public String host() {
+        return host;
+    }
+
+    @Override
+    public @Nullable X509Certificate certificate() {
+        return certificate;
+    }
+
+    @Override
+    public ScheduledFuture<?> schedule(long delayMs, Runnable task) {
+        return context().channel().eventLoop().schedule(task, delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public boolean isWritable() {
+        return context().channel().isWritable();
+    }
+
+    @Override
+    public void setAutoRead(boolean enabled) {
+        if (context().channel().config().isAutoRead() != enabled) {
+            context().channel().config().setAutoRead(enabled);
+        }
+    }
+
+    @Override
+    public void flush() {
+        context().flush();
+    }
+
+    @Override
+    public void flushAfterRead(UpstreamChannel connection) {
+        if (!reading) {
+            connection.flush();
+        }
+    }
+
+    @Override
+    public void onResponseComplete(boolean keepAlive) {
+        // The codec closes the stream when both sides have ended.
+        exchange = null;
+    }
+
+    @Override
+    public void abortResponse() {
+        exchange = null;
+        context().close();
+    }
+
+    @Override
+    public void startTunnel(UpstreamChannel upstream) {
+        // Nobody asks for it over HTTP/2.
+    }
+}

@@ -1,0 +1,201 @@
+package io.mainstay.head.gateway;
+
+import io.mainstay.gateway.filter.TargetUrl;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.route.Route;
+import io.mainstay.head.gateway.http1.ResponseHead;
+import io.mainstay.head.gateway.upstream.UpstreamFailure;
+import io.mainstay.head.gateway.upstream.UpstreamChannel;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.util.concurrent.ScheduledFuture;
+
+import org.jspecify.annotations.Nullable;
+
+import java.security.cert.X509Certificate;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// A copy of a request that goes to another service. Its answer is thrown away, and nothing that becomes of it reaches the client.
+final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.ResponseHandler {
+
+    /// Under way at once; above it requests go without a copy, so that a slow service costs no memory.
+    private static final int MAX_IN_FLIGHT = 500;
+
+    private static final long TIMEOUT_MS = 30_000;
+
+    private final AtomicInteger inFlight;
+    private final DownstreamClient originalClient;
+    private final ScheduledFuture<?> timer;
+    private final UpstreamDispatcher dispatcher;
+    private boolean finished;
+
+    private MirrorRequest(
+            GatewayRequest copy,
+            RequestBodyBuffer body,
+            Route route,
+            TargetUrl target,
+            DownstreamClient originalClient,
+            GatewayResources resources,
+            EventLoopResources loop) {
+        this.inFlight = resources.mirrorsInFlight();
+        this.originalClient = originalClient;
+        this.timer = originalClient.schedule(TIMEOUT_MS, this::onTimeout);
+        this.dispatcher =
+                new UpstreamDispatcher(
+                        new UpstreamDispatcher.Spec(copy, route, target, "", false, true, DeadlineHeaders.NONE, true),
+                        body,
+                        resources,
+                        loop,
+                        this,
+                        this);
+    }
+
+    /// @param request as the service gets it
+    /// @param bytes its body
+    static void send(
+            GatewayRequest request,
+            byte[] bytes,
+            Route route,
+            TargetUrl target,
+            DownstreamClient originalClient,
+            GatewayResources resources,
+            EventLoopResources loop) {
+        if (resources.mirrorsInFlight().incrementAndGet() > MAX_IN_FLIGHT) {
+            resources.mirrorsInFlight().decrementAndGet();
+            return;
+        }
+        HeaderFields fields = request.fields().copy();
+        fields.set("X-Shadow", "true");
+        fields.remove("expect");
+        if (bytes.length > 0) {
+            fields.set("Content-Length", Integer.toString(bytes.length));
+        }
+        GatewayRequest copy =
+                new GatewayRequest(
+                        request.method(),
+                        request.path(),
+                        request.query(),
+                        fields,
+                        request.client(),
+                        request.secure(),
+                        request.port(),
+                        request.nowMs());
+        RequestBodyBuffer body = new RequestBodyBuffer(false, false);
+        if (bytes.length > 0) {
+            body.add(Unpooled.wrappedBuffer(bytes));
+        }
+        body.complete();
+        new MirrorRequest(copy, body, route, target, originalClient, resources, loop).dispatcher.dispatch();
+    }
+
+    private void onTimeout() {
+        if (!finished) {
+            dispatcher.abort();
+            finish();
+        }
+    }
+
+    private void finish() {
+        if (!finished) {
+            finished = true;
+            timer.cancel(false);
+            inFlight.decrementAndGet();
+        }
+    }
+
+    @Override
+    public void onInterim(ResponseHead head) {
+        // Nobody waits for it.
+    }
+
+    @Override
+    public void onHead(ResponseHead head) {
+        // Its body follows.
+    }
+
+    @Override
+    public void onBody(ByteBuf chunk) {
+        chunk.release();
+    }
+
+    @Override
+    public void onComplete(HeaderFields trailers) {
+        finish();
+    }
+
+    @Override
+    public void onFailure(UpstreamFailure failure) {
+        finish();
+    }
+
+    @Override
+    public void onTruncated(UpstreamFailure failure) {
+        finish();
+    }
+
+    @Override
+    public void onReadComplete() {
+        // Nothing was written.
+    }
+
+    @Override
+    public void onWritabilityChanged(boolean writable) {
+        // All of the request is here.
+    }
+
+    @Override
+    public String address() {
+        return originalClient.address();
+    }
+
+    @Override
+    public String host() {
+        return originalClient.host();
+    }
+
+    @Override
+    public @Nullable X509Certificate certificate() {
+        return originalClient.certificate();
+    }
+
+    @Override
+    public ScheduledFuture<?> schedule(long delayMs, Runnable task) {
+        return originalClient.schedule(delayMs, task);
+    }
+
+    @Override
+    public boolean isWritable() {
+        return true;
+    }
+
+    @Override
+    public void setAutoRead(boolean enabled) {
+        // All of the request is here.
+    }
+
+    @Override
+    public void flush() {
+        // Nothing was written.
+    }
+
+    @Override
+    public void flushAfterRead(UpstreamChannel connection) {
+        connection.flush();
+    }
+
+    @Override
+    public void onResponseComplete(boolean keepAlive) {
+        // The client hears of its own request only.
+    }
+
+    @Override
+    public void abortResponse() {
+        // The client hears of its own request only.
+    }
+
+    @Override
+    public void startTunnel(UpstreamChannel target) {
+        target.abort();
+    }
+}

@@ -1,0 +1,399 @@
+package io.mainstay.head.gateway;
+
+import io.mainstay.gateway.filter.DirectResponse;
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
+import io.mainstay.gateway.filter.CacheKey;
+import io.mainstay.gateway.filter.FilterContext;
+import io.mainstay.gateway.filter.IdempotencyRecorder;
+import io.mainstay.gateway.filter.RequestSize;
+import io.mainstay.gateway.filter.TargetUrl;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.route.CorsPolicy;
+import io.mainstay.gateway.route.Route;
+import io.mainstay.gateway.route.Router;
+import io.mainstay.head.gateway.CircuitBreakerRegistry.CircuitBreaker;
+import io.mainstay.head.gateway.http1.RequestHead;
+import io.mainstay.head.gateway.http1.RequestTargetValidator;
+import io.mainstay.head.gateway.upstream.UpstreamFailure;
+import io.mainstay.head.gateway.upstream.UpstreamFailure.Cause;
+import io.mainstay.head.gateway.upstream.UpstreamChannel;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
+/// One request from its head to the end of its answer: its route, the filters there and back, and what the gateway answers where no service does. On the event loop
+/// of its client, which is also that of the services' connections.
+final class ProxyExchange implements RequestFilterChain.Listener {
+
+    /// A route that forwards to itself would go on for ever.
+    private static final int MAX_FORWARDS = 5;
+
+    private final DownstreamClient client;
+    private final GatewayResources resources;
+    private final RequestHead head;
+    private final GatewayRequest request;
+    private final Router router;
+
+    /// The rule for the path that the client sent, also after a forward or fallback.
+    private final @Nullable CorsPolicy globalCors;
+
+    /// `null` if no route has a cache.
+    private final @Nullable CacheKey cacheKey;
+
+    private final RequestBodyBuffer body;
+    private final UpstreamRequest upstreamRequest;
+    private final long startNanos;
+    private final ResponseWriter writer;
+    private final UpstreamResponseHandler responseHandler;
+    private @Nullable RouteContext routeContext;
+    private int forwards;
+    private long bodyBytes;
+    private boolean finished;
+
+    /// Whether a service of a route that was left may have heard of the request.
+    private boolean sentOnEarlierRoute;
+
+    ProxyExchange(
+            DownstreamClient client,
+            ResponseWriter writer,
+            GatewayResources resources,
+            EventLoopResources loop,
+            RequestHead head,
+            GatewayRequest request) {
+        this.client = client;
+        this.resources = resources;
+        this.head = head;
+        this.request = request;
+        this.router = resources.gateway().router();
+        this.globalCors = router.cors().find(request);
+        this.body = new RequestBodyBuffer(head.length() < 0, true);
+        this.upstreamRequest = new UpstreamRequest(client, resources, loop, head, request, router, body);
+        request.certificate(ClientCertificateResolver.fromRequest(request, client, router));
+        this.cacheKey = router.hasCache() ? new CacheKey(request) : null;
+        this.startNanos = resources.clock().nanoTime();
+        this.writer = writer;
+        this.responseHandler = new UpstreamResponseHandler(this, writer, client, resources.cache());
+    }
+
+    void start() {
+        resources.requestsInFlight().incrementAndGet();
+        selectRoute(null);
+    }
+
+    /// @param failure why another route was left for this one; `null`: it is the first
+    private void selectRoute(@Nullable String failure) {
+        Route route = router.route(request, resources.balancer()::isRegistered);
+        if (route == null) {
+            respondWithoutRoute();
+            return;
+        }
+        RouteContext previous = routeContext;
+        IdempotencyRecorder recorder = previous == null ? null : previous.takeRecorder();
+        if (previous != null) {
+            previous.close(failure == null ? 200 : 503, elapsedNanos());
+        }
+        FilterContext call =
+                new FilterContext(
+                        request,
+                        route.id(),
+                        resources.filterServices(),
+                        new BufferedRequestBody(body, request, writer, client, head.length() != 0));
+        if (failure != null) {
+            call.failure(failure);
+        }
+        call.recorder(recorder);
+        RouteContext next = new RouteContext(route, call);
+        routeContext = next;
+        if (failure == null && router.shedding().shouldShed(route.priority(), resources.requestsInFlight().get())) {
+            UpstreamFailure shed = new UpstreamFailure(Cause.SHED, "is not asked: the gateway has too much to do");
+            onUpstreamFailure(shed);
+            return;
+        }
+        CorsPolicy cors = route.cors() != null ? route.cors() : globalCors;
+        DirectResponse localResponse = cors == null ? null : cors.check(request, call.extraResponseHeaders());
+        if (localResponse == null) {
+            new RequestFilterChain(route.filters(), call, client, this).run();
+        } else {
+            onRequestFiltered(next, localResponse);
+        }
+    }
+
+    private void respondWithoutRoute() {
+        DirectResponse preflight =
+                globalCors != null
+                                && router.cors().appliesWithoutRoute()
+                                && CorsPolicy.isPreflight(request)
+                        ? globalCors.check(request, new HeaderFields())
+                        : null;
+        respondLocally(
+                preflight != null
+                        ? preflight
+                        : GatewayErrors.noRoute(request.method(), request.path()));
+    }
+
+    @Override
+    public boolean isActive(FilterContext call) {
+        return !finished && routeContext != null && call.equals(routeContext.call());
+    }
+
+    @Override
+    public void onRequestFiltered(FilterContext call, @Nullable DirectResponse localResponse) {
+        RouteContext current = routeContext;
+        if (current != null) {
+            onRequestFiltered(current, localResponse);
+        }
+    }
+
+    private void onRequestFiltered(RouteContext current, @Nullable DirectResponse localResponse) {
+        FilterContext call = current.call();
+        if (localResponse != null) {
+            call.extraResponseHeaders().forEach(localResponse.fields()::add);
+            respondLocally(localResponse);
+            return;
+        }
+        TargetUrl url = call.target() == null ? current.route().uri() : call.target();
+        if (cacheKey != null) {
+            cacheKey.addRoute(call, url);
+            call.cacheKey(cacheKey);
+        }
+        if (url.scheme().equals("no")) {
+            respondLocally(filteredEmptyResponse(current));
+        } else if (url.scheme().equals("forward")) {
+            forward(url.path(), call.failure());
+        } else if (hasDotSegment(call)) {
+            respondLocally(
+                    GatewayErrors.of(
+                            400,
+                            "bad-request",
+                            "the rewritten path has a segment '.' or '..'",
+                            current.route().id()));
+        } else {
+            send(current, url);
+        }
+    }
+
+    /// A filter can make `..` of a part of a segment. The client's own path is checked on arrival.
+    private boolean hasDotSegment(FilterContext call) {
+        TargetUrl target = call.target();
+        String path = target == null ? request.path() : target.path().split("\\?", 2)[0];
+        return !path.equals(head.path()) && RequestTargetValidator.findDotSegment(path) != null;
+    }
+
+    /// `no://op` stands for a service that responds with an empty 200, so response filters apply.
+    private static DirectResponse filteredEmptyResponse(RouteContext current) {
+        GatewayResponse response = new GatewayResponse(200, new HeaderFields());
+        ResponseFilterChain.filter(current.route(), current.call(), response);
+        return new DirectResponse(response.status(), response.fields(), new byte[0]);
+    }
+
+    private void forward(String path, @Nullable String failure) {
+        if (++forwards > MAX_FORWARDS) {
+            fail(new UpstreamFailure(Cause.LOOP, "forwards to itself"));
+            return;
+        }
+        if (!path.equals("/") && !path.isEmpty()) {
+            request.path(path);
+        }
+        request.clearVariables();
+        selectRoute(failure);
+    }
+
+    private void send(RouteContext current, TargetUrl url) {
+        Route route = current.route();
+        FilterContext call = current.call();
+        if (route.cache() != null && ResponseFilterChain.serveFromCache(writer, resources.cache(), route, call)) {
+            complete(writer.status(), true);
+            return;
+        }
+        CircuitBreakerFilter breakerFilter = route.breaker();
+        if (breakerFilter != null) {
+            CircuitBreaker breaker = resources.breakers().breakerFor(breakerFilter);
+            if (!breaker.tryAcquire()) {
+                fallBack(
+                        breakerFilter,
+                        new UpstreamFailure(
+                                Cause.OPEN_CIRCUIT,
+                                "has failed too often and is left alone for a while"));
+                return;
+            }
+            current.setBreaker(breaker);
+        }
+        long timeoutMs = upstreamRequest.timeoutMs(route, elapsedNanos());
+        if (timeoutMs < DeadlineHeaders.NONE) {
+            current.setTimer(client.schedule(timeoutMs, () -> onTimeout(current, timeoutMs)));
+        }
+        UpstreamDispatcher next = upstreamRequest.prepare(url, route, call, timeoutMs, responseHandler);
+        current.setDispatcher(next);
+        next.dispatch();
+    }
+
+    private void onTimeout(RouteContext current, long timeoutMs) {
+        UpstreamDispatcher dispatcher = current.dispatcher();
+        if (!finished && dispatcher != null && !writer.hasStarted()) {
+            dispatcher.abort();
+            onUpstreamFailure(new UpstreamFailure(Cause.TIMEOUT, "did not answer within " + timeoutMs + " ms"));
+        }
+    }
+
+    /// A piece of the request's body; the exchange's to release.
+    void onRequestBody(ByteBuf chunk) {
+        if (finished) {
+            chunk.release();
+            return;
+        }
+        bodyBytes += chunk.readableBytes();
+        RequestSize size = routeContext == null ? null : routeContext.route().size();
+        if (routeContext != null && size != null && bodyBytes > size.maxBytes() && !writer.hasStarted()) {
+            chunk.release();
+            routeContext.abortUpstream();
+            respondLocally(size.tooLarge(bodyBytes));
+            return;
+        }
+        body.add(chunk);
+        UpstreamChannel channel = upstream();
+        if (body.isFull() || (channel != null && !channel.isWritable())) {
+            client.setAutoRead(false);
+        }
+    }
+
+    /// Connection to the service; `null`: there is none at this moment.
+    @Nullable UpstreamChannel upstream() {
+        return routeContext == null ? null : routeContext.upstream();
+    }
+
+    /// The route that it is on; `null`: it has none yet.
+    @Nullable RouteContext routeContext() {
+        return routeContext;
+    }
+
+    void onRequestEnd() {
+        if (!finished) {
+            body.complete();
+        }
+    }
+
+    /// Its answer has begun: nobody needs the body again.
+    void discardRequestBody() {
+        body.discard();
+    }
+
+    /// The client takes more again, or does not.
+    void onClientWritabilityChanged(boolean writable) {
+        UpstreamChannel channel = upstream();
+        if (channel != null) {
+            channel.setAutoRead(writable);
+        }
+    }
+
+    /// No service answers, and nothing can be done any more but what the route has for that.
+    void onUpstreamFailure(UpstreamFailure failure) {
+        CircuitBreakerFilter breakerFilter = routeContext == null ? null : routeContext.route().breaker();
+        if (breakerFilter != null) {
+            fallBack(breakerFilter, failure);
+        } else {
+            fail(failure);
+        }
+    }
+
+    private void fallBack(CircuitBreakerFilter breakerFilter, UpstreamFailure failure) {
+        RouteContext failed = routeContext;
+        if (failed != null) {
+            failed.recordResult(false);
+        }
+        String path = breakerFilter.fallbackPath(request.variables());
+        if (path == null || !body.isReplayable() || forwards == MAX_FORWARDS) {
+            fail(failure);
+            return;
+        }
+        if (failed != null) {
+            failed.cancelTimer();
+            sentOnEarlierRoute |= failed.hasSent();
+        }
+        request.path(path);
+        request.clearVariables();
+        request.host(client.host());
+        upstreamRequest.restoreForwardedHeaders();
+        forwards++;
+        selectRoute(failure.cause().code() + ": " + failure.message());
+    }
+
+    void fail(UpstreamFailure failure) {
+        RouteContext current = routeContext;
+        if (current != null && ResponseFilterChain.serveStale(writer, resources.cache(), current)) {
+            complete(writer.status(), true);
+            return;
+        }
+        respondLocally(
+                current == null
+                        ? GatewayErrors.of(failure, "", "")
+                        : GatewayErrors.of(failure, current.describeTarget(), current.route().id()));
+    }
+
+    /// The gateway answers itself.
+    private void respondLocally(DirectResponse localResponse) {
+        recordLocalResponse(localResponse);
+        writer.writeLocal(localResponse);
+        complete(localResponse.status(), true);
+    }
+
+    /// No service has answered.
+    private void recordLocalResponse(DirectResponse localResponse) {
+        RouteContext current = routeContext;
+        IdempotencyRecorder recorder = current == null ? null : current.takeRecorder();
+        if (current != null && recorder != null) {
+            recorder.onGatewayError(sentOnEarlierRoute || current.hasSent(), localResponse);
+        }
+    }
+
+    private long elapsedNanos() {
+        return resources.clock().nanoTime() - startNanos;
+    }
+
+    /// @param whole whether the client has got all of it
+    void complete(int status, boolean delivered) {
+        if (finished) {
+            return;
+        }
+        resources.accessLog()
+                .log(
+                        client.address(),
+                        request.method(),
+                        upstreamRequest.originalPath(),
+                        status,
+                        elapsedNanos(),
+                        routeContext == null ? "" : routeContext.route().id(),
+                        routeContext == null ? "" : routeContext.instance());
+        finished = true;
+        resources.requestsInFlight().decrementAndGet();
+        if (routeContext != null) {
+            routeContext.recordResult(delivered);
+            routeContext.close(status, elapsedNanos());
+        }
+        body.discard();
+        responseHandler.close();
+        if (delivered && responseHandler.isClientConnected()) {
+            client.onResponseComplete(writer.isKeepAlive());
+        }
+    }
+
+    /// The client has closed its connection.
+    void onClientDisconnected() {
+        if (!finished && responseHandler.isRecorded()) {
+            // It will ask again, and must find what became of its request.
+            responseHandler.onClientDisconnected();
+            onClientWritabilityChanged(true);
+        } else if (!finished) {
+            finished = true;
+            recordLocalResponse(GatewayErrors.of(499, "client-gone", "the client was gone", null));
+            resources.requestsInFlight().decrementAndGet();
+            responseHandler.close();
+            if (routeContext != null) {
+                routeContext.abort();
+                routeContext.close(writer.hasStarted() ? writer.status() : 0, elapsedNanos());
+            }
+            body.discard();
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.mainstay.head.gateway;
+
+import io.mainstay.gateway.filter.CacheFilter;
+import io.mainstay.gateway.filter.CacheKey;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.platform.Clock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Answers that routes keep. Thread-safe. What was asked for least recently goes first when a route's share is full.
+final class ResponseCache {
+
+    private static final int OVERHEAD_BYTES = 500;
+
+    /// @param fields as the service sent them; copied for each use
+    record CachedResponse(int status, HeaderFields fields, byte[] body, long storedAtNanos) {
+
+        GatewayResponse response() {
+            return new GatewayResponse(status, fields.copy());
+        }
+
+        private long bytes(String key) {
+            return body.length + fields.wireBytes() + key.length() + OVERHEAD_BYTES;
+        }
+    }
+
+    /// The answers of one route.
+    private static final class RouteCache {
+        final Map<String, CachedResponse> responses = new LinkedHashMap<>(16, 0.75f, true);
+
+        /// What the service looks at besides the address, by address.
+        final Map<String, List<String>> varyHeaders = new LinkedHashMap<>(16, 0.75f, true);
+
+        long bytes;
+    }
+
+    private final Clock clock;
+    private final Map<String, RouteCache> routes = new ConcurrentHashMap<>();
+
+    ResponseCache(Clock clock) {
+        this.clock = clock;
+    }
+
+    long ageMs(CachedResponse cached) {
+        return (clock.nanoTime() - cached.storedAtNanos) / 1_000_000;
+    }
+
+    /// @param mostMs its age
+    @Nullable CachedResponse find(String route, CacheKey request, long maxAgeMs) {
+        RouteCache routeCache = routes.get(route);
+        if (routeCache == null) {
+            return null;
+        }
+        synchronized (routeCache) {
+            List<String> vary = routeCache.varyHeaders.getOrDefault(request.address(), List.of());
+            CachedResponse cached = routeCache.responses.get(request.text(vary));
+            return cached == null || ageMs(cached) >= maxAgeMs ? null : cached;
+        }
+    }
+
+    /// @param fields as the service sent them; the cache's from now on
+    void put(
+            String route,
+            CacheFilter filter,
+            CacheKey request,
+            int status,
+            HeaderFields fields,
+            byte[] body) {
+        List<String> vary = fields.listValues("vary");
+        CachedResponse cached = new CachedResponse(status, fields, body, clock.nanoTime());
+        String key = request.text(vary);
+        if (cached.bytes(key) > filter.maxBytes()) {
+            return;
+        }
+        RouteCache routeCache = routes.computeIfAbsent(route, _ -> new RouteCache());
+        synchronized (routeCache) {
+            if (vary.isEmpty()) {
+                routeCache.varyHeaders.remove(request.address());
+            } else {
+                routeCache.varyHeaders.put(request.address(), vary);
+            }
+            CachedResponse old = routeCache.responses.put(key, cached);
+            routeCache.bytes += cached.bytes(key) - (old == null ? 0 : old.bytes(key));
+            Iterator<Map.Entry<String, CachedResponse>> eldest = routeCache.responses.entrySet().iterator();
+            while (routeCache.bytes > filter.maxBytes()) {
+                Map.Entry<String, CachedResponse> evicted = eldest.next();
+                routeCache.bytes -= evicted.getValue().bytes(evicted.getKey());
+                eldest.remove();
+            }
+            while (routeCache.varyHeaders.size() > routeCache.responses.size()) {
+                routeCache.varyHeaders.remove(routeCache.varyHeaders.keySet().iterator().next());
+            }
+        }
+    }
+}

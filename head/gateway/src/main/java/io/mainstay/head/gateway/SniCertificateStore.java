@@ -1,0 +1,212 @@
+package io.mainstay.head.gateway;
+
+import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsPair;
+import io.mainstay.head.tcp.TcpServer;
+import io.mainstay.platform.OperatorFile;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.util.Mapping;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+
+import javax.net.ssl.SSLException;
+
+/// The certificates of the gateway's names: the node's own, and those of a folder, each for the names that it bears. Files are looked at again from time to time;
+/// connections keep what they began with. Of files that cannot be used the log says why, and what was read before stays.
+final class SniCertificateStore implements Mapping<String, SslContext> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SniCertificateStore.class);
+
+    static final String KEY = "gateway-tls.certificates";
+
+    /// Certificate and key within a folder of their own, as certbot and Kubernetes write them.
+    private static final Map<String, String> SUBDIRECTORY_LAYOUTS =
+            Map.of("fullchain.pem", "privkey.pem", "tls.crt", "tls.key");
+
+    private static final int DNS_NAME = 2;
+
+    private record Entry(String stamp, List<String> hostNames, @Nullable SslContext context) {}
+
+    /// @param usual for names that no certificate bears
+    private record Table(Map<String, SslContext> byHostName, @Nullable SslContext defaultContext) {}
+
+    private final @Nullable TlsKeys nodeKeys;
+    private final @Nullable Path directory;
+    private final @Nullable Path clientCaFile;
+    private final @Nullable Path crlFile;
+    private final Map<TlsKeys, Entry> entries = new LinkedHashMap<>();
+    private volatile Table table = new Table(Map.of(), null);
+
+    /// @param own for names that no other certificate bears
+    /// @param clients PEM file with authorities of clients; `null`: those are not asked for certificates
+    /// @param revoked PEM file with lists of what those authorities have revoked; `null`: nothing
+    SniCertificateStore(
+            @Nullable TlsKeys nodeKeys,
+            @Nullable Path directory,
+            @Nullable Path clientCaFile,
+            @Nullable Path crlFile) {
+        this.nodeKeys = nodeKeys;
+        this.directory = directory;
+        this.clientCaFile = clientCaFile;
+        this.crlFile = crlFile;
+        reload();
+    }
+
+    boolean isEmpty() {
+        return table.defaultContext == null;
+    }
+
+    /// Reads what has changed.
+    ///
+    /// @return whether anything has
+    synchronized boolean reload() {
+        List<TlsKeys> files = listKeyPairs();
+        boolean changed = entries.keySet().retainAll(files);
+        String trustStamp = stamp(clientCaFile) + stamp(crlFile);
+        for (TlsKeys keys : files) {
+            String stamp =
+                    trustStamp
+                            + new OperatorFile(keys.certificate()).changeStamp()
+                            + new OperatorFile(keys.key()).changeStamp();
+            Entry existing = entries.get(keys);
+            if (existing == null || !existing.stamp.equals(stamp)) {
+                entries.put(keys, read(keys, stamp, existing));
+                changed = true;
+            }
+        }
+        if (changed) {
+            table = buildTable(files);
+        }
+        return changed;
+    }
+
+    private static String stamp(@Nullable Path file) {
+        return file == null ? "" : new OperatorFile(file).changeStamp();
+    }
+
+    private List<TlsKeys> listKeyPairs() {
+        List<TlsKeys> files = new ArrayList<>();
+        if (nodeKeys != null) {
+            files.add(nodeKeys);
+        }
+        if (directory != null) {
+            try {
+                for (OperatorFile file : new OperatorFile(directory).list()) {
+                    // Kubernetes keeps older versions in folders with a dot.
+                    if (!fileName(file).startsWith(".")) {
+                        add(file, files);
+                    }
+                }
+            } catch (IOException e) {
+                LOG.error("{}: {} cannot be read: {}", KEY, directory, e.toString());
+                // What was read stays.
+                return List.copyOf(entries.keySet());
+            }
+        }
+        return files;
+    }
+
+    private static String fileName(OperatorFile file) {
+        return file.path().getFileName().toString();
+    }
+
+    private static void add(OperatorFile file, List<TlsKeys> files) {
+        String name = fileName(file);
+        if (file.isDirectory()) {
+            OperatorFile within = new OperatorFile(file.path().resolve(name));
+            SUBDIRECTORY_LAYOUTS.forEach(
+                    (certificate, key) ->
+                            add(within.sibling(certificate), within.sibling(key), files));
+        } else if (name.endsWith(".crt") || name.endsWith(".pem")) {
+            add(file, file.sibling(name.substring(0, name.length() - 4) + ".key"), files);
+        }
+    }
+
+    private static void add(OperatorFile certificate, OperatorFile key, List<TlsKeys> files) {
+        if (!certificate.changeStamp().isEmpty() && !key.changeStamp().isEmpty()) {
+            files.add(new TlsKeys(certificate.path(), key.path()));
+        }
+    }
+
+    private Entry read(TlsKeys keys, String stamp, @Nullable Entry previous) {
+        try {
+            TlsPair pair = TlsPair.read(KEY, KEY, keys);
+            SslContextBuilder builder =
+                    SslContextBuilder.forServer(pair.key(), pair.chain())
+                            .applicationProtocolConfig(
+                                    TcpServer.offering(List.of("h2", "http/1.1")));
+            if (clientCaFile != null) {
+                builder.clientAuth(ClientAuth.OPTIONAL)
+                        .trustManager(ClientTrustManager.of(clientCaFile, crlFile));
+            }
+            SslContext context = builder.build();
+            List<String> names = dnsNames(pair.chain().getFirst());
+            LOG.info("TLS of the gateway: {} for {}", keys.certificate(), names);
+            return new Entry(stamp, names, context);
+        } catch (TlsPair.Unusable | SSLException | CertificateParsingException e) {
+            LOG.error(
+                    "{}{}",
+                    e.getMessage(),
+                    previous == null ? "" : "; the certificate that was read before stays");
+            return new Entry(
+                    stamp,
+                    previous == null ? List.of() : previous.hostNames,
+                    previous == null ? null : previous.context);
+        }
+    }
+
+    private static List<String> dnsNames(X509Certificate certificate)
+            throws CertificateParsingException {
+        List<String> names = new ArrayList<>();
+        if (certificate.getSubjectAlternativeNames() != null) {
+            for (List<?> name : certificate.getSubjectAlternativeNames()) {
+                if (Objects.equals(name.getFirst(), DNS_NAME)) {
+                    names.add(String.valueOf(name.get(1)).toLowerCase(Locale.ROOT));
+                }
+            }
+        }
+        return names;
+    }
+
+    private Table buildTable(List<TlsKeys> files) {
+        Map<String, SslContext> names = new HashMap<>();
+        SslContext defaultContext = null;
+        for (TlsKeys keys : files) {
+            Entry entry = entries.get(keys);
+            SslContext context = entry == null ? null : entry.context;
+            if (entry != null && context != null) {
+                entry.hostNames.forEach(name -> names.putIfAbsent(name, context));
+                defaultContext = defaultContext == null ? context : defaultContext;
+            }
+        }
+        return new Table(names, defaultContext);
+    }
+
+    /// @param name that the client asks for, in lower case; `null`: it asks for none
+    @Override
+    public SslContext map(@Nullable String name) {
+        Table current = table;
+        SslContext found = name == null ? null : current.byHostName.get(name);
+        if (found == null && name != null && name.indexOf('.') > 0) {
+            found = current.byHostName.get("*" + name.substring(name.indexOf('.')));
+        }
+        SslContext context = found == null ? current.defaultContext : found;
+        return io.mainstay.common.Check.present(context, "a port for TLS without a certificate");
+    }
+}

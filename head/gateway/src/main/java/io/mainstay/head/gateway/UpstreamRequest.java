@@ -1,0 +1,104 @@
+package io.mainstay.head.gateway;
+
+import io.mainstay.gateway.filter.FilterContext;
+import io.mainstay.gateway.filter.TargetUrl;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.route.Route;
+import io.mainstay.gateway.route.Router;
+import io.mainstay.head.gateway.http1.RequestHead;
+
+import org.jspecify.annotations.Nullable;
+
+/// A request on its way out: what its service sees of it, how long that may take, and who gets a copy. It may leave several times, once for each route that it is on.
+final class UpstreamRequest {
+
+    private final DownstreamClient client;
+    private final GatewayResources resources;
+    private final EventLoopResources loop;
+    private final RequestHead head;
+    private final GatewayRequest request;
+    private final Router router;
+    private final RequestBodyBuffer body;
+
+    /// Path that the client asked for.
+    private final String originalPath;
+
+    private final long callerTimeoutMs;
+    private final boolean callerRetries;
+
+    /// The forwarding headers before this gateway added to them; saved only if a fallback can follow.
+    private @Nullable HeaderFields savedForwarded;
+
+    /// @param request as it came: filters change it afterwards
+    UpstreamRequest(
+            DownstreamClient client,
+            GatewayResources resources,
+            EventLoopResources loop,
+            RequestHead head,
+            GatewayRequest request,
+            Router router,
+            RequestBodyBuffer body) {
+        this.client = client;
+        this.resources = resources;
+        this.loop = loop;
+        this.head = head;
+        this.request = request;
+        this.router = router;
+        this.body = body;
+        this.originalPath = request.path();
+        this.callerTimeoutMs = DeadlineHeaders.callerTimeoutMs(request);
+        this.callerRetries = DeadlineHeaders.isRetry(request);
+    }
+
+    String originalPath() {
+        return originalPath;
+    }
+
+    /// For the answer to begin, in milliseconds; [Deadline#NONE]: for ever.
+    long timeoutMs(Route route, long elapsedNanos) {
+        return Math.max(0, DeadlineHeaders.remainingMs(callerTimeoutMs, route, elapsedNanos / 1_000_000));
+    }
+
+    /// Makes the request what the service shall see, and sends the copy that the route asks for.
+    ///
+    /// @return still to begin
+    UpstreamDispatcher prepare(TargetUrl url, Route route, FilterContext call, long timeoutMs, UpstreamDispatcher.ResponseHandler handler) {
+        if (call.target() != null) {
+            // The whole address was chosen by a filter.
+            int queryStart = url.path().indexOf('?');
+            String path = queryStart < 0 ? url.path() : url.path().substring(0, queryStart);
+            request.path(path.isEmpty() ? "/" : path);
+            request.query(url.query());
+        }
+        String host = call.preservesHost() ? request.host() : "";
+        savedForwarded = route.breaker() == null ? null : ForwardedHeaders.save(request.fields());
+        ForwardedHeaders.write(request, router, client, originalPath);
+        request.fields().remove("host");
+        mirror(route, call);
+        return new UpstreamDispatcher(
+                new UpstreamDispatcher.Spec(
+                        request, route, url, host, head.upgrade(), head.hasHopByHopHeaders(), timeoutMs, callerRetries),
+                body,
+                resources,
+                loop,
+                client,
+                handler);
+    }
+
+    /// Undoes [ForwardedFields#write], so that a fallback counts this gateway as one hop only.
+    void restoreForwardedHeaders() {
+        if (savedForwarded != null) {
+            ForwardedHeaders.restore(request.fields(), savedForwarded);
+            savedForwarded = null;
+        }
+    }
+
+    private void mirror(Route route, FilterContext call) {
+        TargetUrl mirrorUrl = call.mirrorTarget();
+        byte[] bytes = mirrorUrl == null ? null : call.body().bytes(Integer.MAX_VALUE).join();
+        if (mirrorUrl != null && bytes != null) {
+            MirrorRequest.send(request, bytes, route, mirrorUrl, client, resources, loop);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.mainstay.head.gateway;
+
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.head.gateway.http1.ResponseHead;
+import io.mainstay.head.gateway.upstream.UpstreamFailure;
+import io.mainstay.head.gateway.upstream.UpstreamFailure.Cause;
+import io.mainstay.head.gateway.upstream.UpstreamChannel;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
+/// The answer of a service, on its way to the client of an [Exchange]. What the gateway answers itself does not come here.
+final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandler {
+
+    private final ProxyExchange exchange;
+    private final ResponseWriter writer;
+    private final DownstreamClient client;
+    private final ResponseCache cache;
+    private @Nullable ResponseFilterChain filterChain;
+
+    /// Whether nobody hears the answer; it is kept then.
+    private boolean clientDisconnected;
+
+    UpstreamResponseHandler(ProxyExchange exchange, ResponseWriter writer, DownstreamClient client, ResponseCache cache) {
+        this.exchange = exchange;
+        this.writer = writer;
+        this.client = client;
+        this.cache = cache;
+    }
+
+    @Override
+    public void onInterim(ResponseHead interim) {
+        writer.writeInterim(interim);
+    }
+
+    @Override
+    public void onHead(ResponseHead head) {
+        RouteContext routeContext = exchange.routeContext();
+        if (routeContext == null) {
+            return;
+        }
+        CircuitBreakerFilter breakerFilter = routeContext.route().breaker();
+        if (breakerFilter != null && breakerFilter.statuses().contains(head.status())) {
+            routeContext.abortUpstream();
+            onFailure(new UpstreamFailure(Cause.BAD_RESPONSE, "answered with status " + head.status()));
+            return;
+        }
+        exchange.discardRequestBody();
+        ResponseFilterChain chain = new ResponseFilterChain(writer, cache, routeContext.route(), routeContext.call());
+        filterChain = chain;
+        chain.onHead(head);
+        if (head.status() == 101) {
+            UpstreamChannel channel = routeContext.upstream();
+            if (channel != null) {
+                channel.startTunnel();
+                client.startTunnel(channel);
+            }
+        }
+    }
+
+    @Override
+    public void onBody(ByteBuf chunk) {
+        if (filterChain == null) {
+            chunk.release();
+            return;
+        }
+        filterChain.onBody(chunk);
+        UpstreamChannel channel = exchange.upstream();
+        if (!clientDisconnected && !client.isWritable() && channel != null) {
+            channel.setAutoRead(false);
+        }
+    }
+
+    @Override
+    public void onComplete(HeaderFields trailers) {
+        String error = filterChain == null ? "" : filterChain.onComplete(trailers);
+        if (error.isEmpty()) {
+            exchange.complete(writer.status(), true);
+        } else {
+            exchange.fail(new UpstreamFailure(Cause.BAD_RESPONSE, error));
+        }
+    }
+
+    @Override
+    public void onFailure(UpstreamFailure failure) {
+        exchange.onUpstreamFailure(failure);
+    }
+
+    @Override
+    public void onTruncated(UpstreamFailure failure) {
+        if (filterChain != null) {
+            filterChain.onTruncated();
+        }
+        // The client must not take half an answer for a whole one.
+        exchange.complete(writer.status(), false);
+        if (!clientDisconnected) {
+            client.abortResponse();
+        }
+    }
+
+    @Override
+    public void onReadComplete() {
+        client.flush();
+    }
+
+    @Override
+    public void onWritabilityChanged(boolean writable) {
+        client.setAutoRead(writable);
+    }
+
+    /// Whether somebody keeps the answer, also if the client is gone.
+    boolean isRecorded() {
+        RouteContext routeContext = exchange.routeContext();
+        return filterChain != null ? filterChain.isRecorded() : routeContext != null && routeContext.isRecorded();
+    }
+
+    /// The client is gone, and the answer is still wanted.
+    void onClientDisconnected() {
+        clientDisconnected = true;
+    }
+
+    boolean isClientConnected() {
+        return !clientDisconnected;
+    }
+
+    void close() {
+        if (filterChain != null) {
+            filterChain.close();
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.mainstay.head.gateway;
+
+import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsPair;
+import io.mainstay.platform.OperatorFile;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/// For services that speak TLS: those whose certificates the JDK trusts, and those that an operator's own authority has signed. Each is made when the first connection
+/// needs it, and anew after its files have changed.
+final class UpstreamTlsContextCache {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UpstreamTlsContextCache.class);
+
+    private record CachedContext(SslContext context, String stamp) {}
+
+    private final @Nullable Path caFile;
+    private final @Nullable Path certificateDirectory;
+    private final Map<String, CachedContext> contexts = new ConcurrentHashMap<>();
+
+    /// @param authorities PEM file with further certificates to trust
+    /// @param certificates folder with those that the gateway shows to services: `NAME.crt` and `NAME.key`
+    UpstreamTlsContextCache(@Nullable Path caFile, @Nullable Path certificateDirectory) {
+        this.caFile = caFile;
+        this.certificateDirectory = certificateDirectory;
+    }
+
+    /// @param certificate name of the one to show; empty: none
+    /// @throws IOException with a sentence that says what is wrong with it
+    SslContext context(String certificate) throws IOException {
+        CachedContext cached = contexts.get(certificate);
+        if (cached == null) {
+            String stamp = stamp(certificate);
+            SslContextBuilder builder = SslContextBuilder.forClient();
+            if (caFile != null) {
+                builder.trustManager(trustedCertificates(caFile));
+            }
+            if (!certificate.isEmpty()) {
+                TlsPair pair = readKeyPair(certificate);
+                builder.keyManager(pair.key(), pair.chain());
+            }
+            cached = new CachedContext(builder.build(), stamp);
+            contexts.put(certificate, cached);
+        }
+        return cached.context;
+    }
+
+    /// Forgets what has changed. Connections that are open keep what they began with.
+    void evictChanged() {
+        contexts.forEach(
+                (certificate, cached) -> {
+                    if (!cached.stamp.equals(stamp(certificate))) {
+                        contexts.remove(certificate, cached);
+                    }
+                });
+    }
+
+    private String stamp(String certificate) {
+        String stamp = caFile == null ? "" : new OperatorFile(caFile).changeStamp();
+        TlsKeys files = certificate.isEmpty() ? null : files(certificate);
+        return files == null
+                ? stamp
+                : stamp
+                        + new OperatorFile(files.certificate()).changeStamp()
+                        + new OperatorFile(files.key()).changeStamp();
+    }
+
+    private @Nullable TlsKeys files(String certificate) {
+        return certificateDirectory == null
+                ? null
+                : new TlsKeys(
+                        certificateDirectory.resolve(certificate + ".crt"),
+                        certificateDirectory.resolve(certificate + ".key"));
+    }
+
+    private TlsPair readKeyPair(String certificate) throws IOException {
+        String key = GatewayHeadFactory.SERVICE_CERTIFICATES.key();
+        TlsKeys files = files(certificate);
+        if (files == null) {
+            throw new IOException("no " + key + " is set");
+        }
+        try {
+            return TlsPair.read(key, key, files);
+        } catch (TlsPair.Unusable unusable) {
+            throw new IOException(unusable.getMessage(), unusable);
+        }
+    }
+
+    private static X509Certificate[] trustedCertificates(Path caFile) throws IOException {
+        List<X509Certificate> all = new ArrayList<>();
+        try {
+            TrustManagerFactory defaultFactory =
+                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            defaultFactory.init((KeyStore) null);
+            for (var manager : defaultFactory.getTrustManagers()) {
+                if (manager instanceof X509TrustManager trustManager) {
+                    all.addAll(Arrays.asList(trustManager.getAcceptedIssuers()));
+                }
+            }
+            all.addAll(TlsPair.certificates(GatewayHeadFactory.SERVICE_CA.key(), caFile));
+        } catch (TlsPair.Unusable unusable) {
+            LOG.error("{}", unusable.getMessage());
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
+        }
+        return all.toArray(X509Certificate[]::new);
+    }
+}

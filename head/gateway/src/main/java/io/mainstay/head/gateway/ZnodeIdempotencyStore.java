@@ -1,0 +1,187 @@
+package io.mainstay.head.gateway;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.CoordinationError;
+import io.mainstay.coordination.api.CreateMode;
+import io.mainstay.coordination.tree.Znode;
+import io.mainstay.gateway.filter.DirectResponse;
+import io.mainstay.gateway.filter.IdempotencyStore;
+import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.platform.Clock;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/// First answers as znodes with a time to live: whoever makes the znode sends the request, on whatever node of the cluster, and a crash forgets none of them.
+///
+/// ```
+/// /mainstay/gateway/idempotency/<id>   fingerprint | status | count | name value … | body
+/// ```
+/// Status 0: there is no answer yet.
+final class ZnodeIdempotencyStore implements IdempotencyStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ZnodeIdempotencyStore.class);
+    private static final String ROOT = GatewayZnodes.ROOT + "/idempotency";
+    private static final long POLL_INTERVAL_MS = 50;
+
+    /// The tree is in memory: what it may take of it together with everything else in there.
+    private static final long MAX_TREE_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+    private final Coordination coordination;
+    private final Clock clock;
+
+    ZnodeIdempotencyStore(Coordination coordination, Clock clock) {
+        this.coordination = coordination;
+        this.clock = clock;
+    }
+
+    /// What a znode holds.
+    record Entry(String fingerprint, @Nullable DirectResponse response) {
+
+        byte[] bytes() {
+            DirectResponse stored = response;
+            FieldWriter out = new FieldWriter(100 + (stored == null ? 0 : stored.body().length));
+            out.text(fingerprint).number(stored == null ? 0 : stored.status());
+            if (stored != null) {
+                out.number(stored.fields().size());
+                stored.fields().forEach((name, value) -> out.text(name).text(value));
+                out.bytes(stored.body());
+            }
+            ByteBuffer all = out.finish();
+            byte[] bytes = new byte[all.remaining()];
+            all.get(bytes);
+            return bytes;
+        }
+
+        static Entry of(byte[] bytes) {
+            FieldReader in = new FieldReader(ByteBuffer.wrap(bytes));
+            String fingerprint = in.text();
+            int status = (int) in.number();
+            if (status == 0) {
+                return new Entry(fingerprint, null);
+            }
+            HeaderFields fields = new HeaderFields();
+            for (int left = in.count(2); left > 0; left--) {
+                fields.add(in.text(), in.text());
+            }
+            return new Entry(fingerprint, new DirectResponse(status, fields, in.bytes()));
+        }
+    }
+
+    private static String path(String id) {
+        return GatewayZnodes.path(ROOT, id);
+    }
+
+    @Override
+    public CompletableFuture<Claim> claim(String id, String fingerprint, long ttlMs, long waitMs) {
+        CompletableFuture<Claim> claim = new CompletableFuture<>();
+        if (coordination.tree().dataBytes() > MAX_TREE_BYTES) {
+            claim.complete(new Claim.Unknown("there are too many kept answers"));
+        } else {
+            create(id, fingerprint, ttlMs, clock.nanoTime() + waitMs * 1_000_000, claim, true);
+        }
+        return claim;
+    }
+
+    private void create(
+            String id,
+            String fingerprint,
+            long ttlMs,
+            long deadlineNanos,
+            CompletableFuture<Claim> claim,
+            boolean firstAttempt) {
+        coordination.write(
+                0,
+                0,
+                GatewayZnodes.SUPERUSER,
+                List.of(
+                        new ZnodeChange.Create(
+                                path(id),
+                                new Entry(fingerprint, null).bytes(),
+                                GatewayZnodes.GATEWAY_ONLY_ACL,
+                                CreateMode.TTL,
+                                ttlMs)),
+                outcome -> {
+                    CoordinationError error = GatewayZnodes.firstError(outcome);
+                    if (error == null) {
+                        claim.complete(new Claim.First());
+                    } else if (error == CoordinationError.NODE_EXISTS) {
+                        coordination.sync(
+                                () -> pollResponse(id, fingerprint, ttlMs, deadlineNanos, claim),
+                                reason -> claim.complete(new Claim.Unknown(reason)));
+                    } else if (error == CoordinationError.NO_NODE && firstAttempt) {
+                        GatewayZnodes.createRecursively(
+                                coordination,
+                                ROOT,
+                                () -> create(id, fingerprint, ttlMs, deadlineNanos, claim, false));
+                    } else {
+                        claim.complete(new Claim.Unknown(error.name()));
+                    }
+                });
+    }
+
+    private void pollResponse(
+            String id,
+            String fingerprint,
+            long ttlMs,
+            long deadlineNanos,
+            CompletableFuture<Claim> claim) {
+        Znode znode = coordination.tree().find(path(id));
+        byte[] data = znode == null ? null : znode.data();
+        if (data == null) {
+            // It was given free a moment ago.
+            create(id, fingerprint, ttlMs, deadlineNanos, claim, false);
+            return;
+        }
+        Entry entry = Entry.of(data);
+        if (entry.response != null) {
+            claim.complete(new Claim.Completed(entry.fingerprint, entry.response));
+        } else if (!entry.fingerprint.equals(fingerprint) || deadlineNanos - clock.nanoTime() <= 0) {
+            claim.complete(new Claim.InProgress(entry.fingerprint));
+        } else {
+            Executor delayed = CompletableFuture.delayedExecutor(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
+            delayed.execute(() -> pollResponse(id, fingerprint, ttlMs, deadlineNanos, claim));
+        }
+    }
+
+    @Override
+    public void complete(String id, String fingerprint, DirectResponse response) {
+        write(
+                id,
+                new ZnodeChange.SetData(path(id), new Entry(fingerprint, response).bytes(), -1),
+                "keep the answer");
+    }
+
+    @Override
+    public void release(String id) {
+        write(id, new ZnodeChange.Delete(path(id), -1), "give the key free");
+    }
+
+    private void write(String id, ZnodeChange change, String action) {
+        coordination.write(
+                0,
+                0,
+                GatewayZnodes.SUPERUSER,
+                List.of(change),
+                outcome -> {
+                    CoordinationError error = GatewayZnodes.firstError(outcome);
+                    if (error != null) {
+                        LOG.warn(
+                                "The gateway could not {} of the request {}: {}. Those that repeat it hear that it is still running",
+                                action,
+                                id,
+                                error);
+                    }
+                });
+    }
+}

@@ -1,0 +1,213 @@
+package io.mainstay.head.gateway.http1;
+
+import io.mainstay.gateway.http.HeaderFields;
+
+import java.nio.charset.StandardCharsets;
+
+/// Finds the fields in the bytes of a head, and what they say of the message itself.
+///
+/// Strict where servers differ: a line ends with CR LF and nothing else, a name ends at its colon, no line goes on in the next one, and a message has one length.
+final class HttpHeadParser {
+
+    /// More are an attack or a mistake.
+    private static final int MAX_HEADERS = 200;
+
+    final byte[] bytes;
+    final int end;
+    final HeaderFields fields;
+    long length = -1;
+    boolean chunked;
+    boolean connectionClose;
+    boolean keepAlive;
+    boolean upgradeRequested;
+    int hostCount;
+
+    /// Whether there are fields that end with this connection.
+    boolean hasHopByHopHeaders;
+
+    /// @param end of the head, behind its last line
+    HttpHeadParser(byte[] bytes, int end) {
+        this.bytes = bytes;
+        this.end = end;
+        this.fields = new HeaderFields(bytes, end);
+    }
+
+    static BadMessageException badRequest(String message) {
+        return new BadMessageException(400, message);
+    }
+
+    /// End of the line that begins there: the place of its CR.
+    int lineEnd(int from) throws BadMessageException {
+        for (int i = from; i < end; i++) {
+            byte b = bytes[i];
+            if (b == '\r' && i + 1 < end && bytes[i + 1] == '\n') {
+                return i;
+            }
+            if ((b >= 0 && b < ' ' && b != '\t') || b == 127) {
+                throw badRequest(
+                        b == '\n'
+                                ? "a line ends with a line feed alone"
+                                : b == '\r'
+                                        ? "a carriage return stands within a line"
+                                        : "a control character stands in the head");
+            }
+        }
+        throw badRequest("the head ends within a line");
+    }
+
+    /// @param from behind the first line
+    /// @param response of a service, where a length that is told twice alike is taken
+    void parseHeaders(int from, boolean isResponse) throws BadMessageException {
+        int position = from;
+        while (bytes[position] != '\r') {
+            int lineEnd = lineEnd(position);
+            int colon = position;
+            while (colon < lineEnd && HeaderFields.isTokenChar(bytes[colon])) {
+                colon++;
+            }
+            if (colon == position || colon == lineEnd || bytes[colon] != ':') {
+                throw badRequest(
+                        bytes[position] == ' ' || bytes[position] == '\t'
+                                ? "a field goes on in the next line"
+                                : "the name of a field has other characters than letters, digits and -");
+            }
+            int valueFrom = colon + 1;
+            int valueTo = lineEnd;
+            while (valueFrom < valueTo && isBlank(bytes[valueFrom])) {
+                valueFrom++;
+            }
+            while (valueTo > valueFrom && isBlank(bytes[valueTo - 1])) {
+                valueTo--;
+            }
+            int index = fields.size();
+            if (index == MAX_HEADERS) {
+                throw new BadMessageException(431, "more than " + MAX_HEADERS + " fields");
+            }
+            fields.addRange(position, colon, valueFrom, valueTo);
+            inspectHeader(index, colon - position, isResponse);
+            position = lineEnd + 2;
+        }
+        if (position + 2 != end) {
+            throw badRequest("the head does not end where it seems to");
+        }
+        if (chunked && length >= 0) {
+            throw badRequest("the message tells its length in two ways");
+        }
+    }
+
+    private static boolean isBlank(byte b) {
+        return b == ' ' || b == '\t';
+    }
+
+    /// By length first: most fields are none of these.
+    private void inspectHeader(int index, int nameLength, boolean isResponse) throws BadMessageException {
+        switch (nameLength) {
+            case 2 -> hasHopByHopHeaders |= fields.isNamed(index, "te");
+            case 4 -> {
+                if (fields.isNamed(index, "host")) {
+                    hostCount++;
+                }
+            }
+            case 7 -> {
+                boolean upgrade = fields.isNamed(index, "upgrade");
+                upgradeRequested |= upgrade && fields.value(index).equalsIgnoreCase("websocket");
+                hasHopByHopHeaders |= upgrade || fields.isNamed(index, "trailer");
+            }
+            case 10 -> {
+                if (fields.isNamed(index, "connection")) {
+                    parseConnection(fields.value(index));
+                } else {
+                    hasHopByHopHeaders |= fields.isNamed(index, "keep-alive");
+                }
+            }
+            case 14 -> {
+                if (fields.isNamed(index, "content-length")) {
+                    parseContentLength(fields.value(index), isResponse);
+                }
+            }
+            case 16, 18, 19 ->
+                    hasHopByHopHeaders |=
+                            fields.isNamed(index, "proxy-connection")
+                                    || fields.isNamed(index, "proxy-authenticate")
+                                    || fields.isNamed(index, "proxy-authorization");
+            case 17 -> {
+                if (fields.isNamed(index, "transfer-encoding")) {
+                    if (chunked || !fields.value(index).equalsIgnoreCase("chunked")) {
+                        throw new BadMessageException(
+                                isResponse ? 502 : 501,
+                                "the transfer encoding is '"
+                                        + fields.value(index)
+                                        + "', allowed: chunked, once");
+                    }
+                    chunked = true;
+                    hasHopByHopHeaders = true;
+                }
+            }
+            default -> {
+                // Means nothing to the connection.
+            }
+        }
+    }
+
+    private void parseContentLength(String text, boolean isResponse) throws BadMessageException {
+        long declared = 0;
+        boolean valid = !text.isEmpty() && text.length() <= 18;
+        for (int i = 0; i < text.length() && valid; i++) {
+            int digit = text.charAt(i) - '0';
+            valid = digit >= 0 && digit <= 9;
+            declared = declared * 10 + digit;
+        }
+        if (!valid) {
+            throw badRequest("the length is '" + text + "', allowed: digits");
+        }
+        if (length >= 0 && (!isResponse || length != declared)) {
+            throw badRequest("the message tells its length twice");
+        }
+        length = declared;
+    }
+
+    private void parseConnection(String value) throws BadMessageException {
+        if (value.equalsIgnoreCase("keep-alive") || value.equalsIgnoreCase("close")) {
+            // By far the most: it says nothing that is needed later.
+            keepAlive |= value.length() > 5;
+            connectionClose |= value.length() == 5;
+            fields.removeLast();
+            return;
+        }
+        hasHopByHopHeaders = true;
+        for (String option : value.split(",")) {
+            // A quoted name would pass the check below and still be removed.
+            if (!option.isBlank() && !HeaderFields.isValidName(option.strip())) {
+                throw badRequest(
+                        "the header Connection has '"
+                                + option.strip()
+                                + "', allowed: header names");
+            }
+            switch (option.strip().toLowerCase(java.util.Locale.ROOT)) {
+                case "close" -> connectionClose = true;
+                case "keep-alive" -> keepAlive = true;
+                case "host",
+                        "content-length",
+                        "content-type",
+                        "transfer-encoding",
+                        "authorization",
+                        "cookie",
+                        "forwarded",
+                        "x-forwarded-for",
+                        "x-forwarded-host",
+                        "x-forwarded-proto" ->
+                        throw badRequest(
+                                "the header Connection names "
+                                        + option.strip()
+                                        + ", which is meant for the service");
+                default -> {
+                    // Removed with the others.
+                }
+            }
+        }
+    }
+
+    String text(int from, int to) {
+        return new String(bytes, from, to - from, StandardCharsets.ISO_8859_1);
+    }
+}

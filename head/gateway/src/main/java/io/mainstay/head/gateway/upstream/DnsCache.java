@@ -1,0 +1,67 @@
+package io.mainstay.head.gateway.upstream;
+
+import io.mainstay.gateway.match.AddressRange;
+import io.mainstay.platform.Clock;
+import io.mainstay.platform.Threads;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Addresses of host names. Names are looked up on threads of their own, never on an event loop, and each answer holds for some seconds. Thread-safe.
+final class DnsCache {
+
+    private static final long TTL_NANOS = 10_000_000_000L;
+    private static final int MAX_ENTRIES = 10_000;
+
+    private record CacheEntry(CompletableFuture<List<InetAddress>> addresses, long expiresAtNanos) {}
+
+    private final Threads threads;
+    private final Clock clock;
+    private final Map<String, CacheEntry> entries = new ConcurrentHashMap<>();
+
+    DnsCache(Threads threads, Clock clock) {
+        this.threads = threads;
+        this.clock = clock;
+    }
+
+    /// At least one address, or an [UnknownHostException].
+    CompletableFuture<List<InetAddress>> resolve(String host) {
+        long now = clock.nanoTime();
+        CacheEntry cached = entries.get(host);
+        if (cached != null && cached.expiresAtNanos - now > 0) {
+            return cached.addresses;
+        }
+        String bare = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+        byte[] literal = AddressRange.parseLiteral(bare);
+        CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();
+        if (entries.size() > MAX_ENTRIES) {
+            entries.clear();
+        }
+        if (literal.length > 0) {
+            try {
+                result.complete(List.of(InetAddress.getByAddress(literal)));
+            } catch (UnknownHostException impossible) {
+                result.completeExceptionally(impossible);
+            }
+            entries.put(host, new CacheEntry(result, now + TTL_NANOS));
+            return result;
+        }
+        entries.put(host, new CacheEntry(result, now + TTL_NANOS));
+        threads.startVirtual("names", () -> lookUp(host, result));
+        return result;
+    }
+
+    private void lookUp(String host, CompletableFuture<List<InetAddress>> result) {
+        try {
+            result.complete(List.of(InetAddress.getAllByName(host)));
+        } catch (UnknownHostException | RuntimeException e) {
+            // The next request asks again.
+            entries.remove(host);
+            result.completeExceptionally(e);
+        }
+    }
+}

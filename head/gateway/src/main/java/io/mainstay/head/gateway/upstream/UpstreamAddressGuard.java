@@ -1,0 +1,67 @@
+package io.mainstay.head.gateway.upstream;
+
+import io.mainstay.head.base.Endpoint;
+
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Where requests of strangers never go: the node's own ports, addresses that are no server's, and this machine, unless an operator said so or only this machine
+/// can reach the gateway.
+public final class UpstreamAddressGuard {
+
+    private final Supplier<List<Endpoint>> ownEndpoints;
+    private final boolean loopbackOnly;
+    private final Predicate<InetAddress> isLocal;
+
+    /// @param own what the node listens on at this moment
+    /// @param loopback whether only this machine can reach the gateway
+    /// @param ofThisMachine whether an address is one of this machine's
+    UpstreamAddressGuard(
+            Supplier<List<Endpoint>> ownEndpoints, boolean loopbackOnly, Predicate<InetAddress> isLocal) {
+        this.ownEndpoints = ownEndpoints;
+        this.loopbackOnly = loopbackOnly;
+        this.isLocal = isLocal;
+    }
+
+    public static UpstreamAddressGuard of(Supplier<List<Endpoint>> ownEndpoints, boolean loopbackOnly) {
+        return new UpstreamAddressGuard(ownEndpoints, loopbackOnly, UpstreamAddressGuard::isLocalAddress);
+    }
+
+    private static boolean isLocalAddress(InetAddress address) {
+        try {
+            return address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            return false;
+        }
+    }
+
+    /// Why a request may not go there; empty: it may.
+    ///
+    /// @param named whether an operator wrote the address down
+    String rejectionReason(InetAddress address, int port, boolean configured) {
+        if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
+            return "no server has the address " + address.getHostAddress();
+        }
+        if (address.isLinkLocalAddress()) {
+            return address.getHostAddress() + " is a link-local address";
+        }
+        if (port == 0) {
+            return "no server has the port 0";
+        }
+        Set<Integer> ports = ownEndpoints.get().stream().map(Endpoint::port).collect(Collectors.toSet());
+        if (ports.contains(port) && isLocal.test(address)) {
+            return "port " + port + " is one of this node's own";
+        }
+        if (address.isLoopbackAddress() && !configured && !loopbackOnly) {
+            return "a service that is registered at a loopback address is reached from its own machine only";
+        }
+        return "";
+    }
+}

@@ -1,0 +1,48 @@
+package io.mainstay.head.gateway.upstream;
+
+/// Why a service did not answer.
+///
+/// @param sentence for people, without the name of the service
+public record UpstreamFailure(Cause cause, String message) {
+
+    /// What went wrong, with the status that a client gets for it.
+    public enum Cause {
+        NO_INSTANCE(503, "no-instance"),
+        FORBIDDEN(502, "forbidden-target"),
+        UNKNOWN_HOST(502, "unknown-host"),
+        REFUSED(502, "connection-refused"),
+        CONNECT_TIMEOUT(504, "connect-timeout"),
+        TLS(502, "tls"),
+        CLOSED(502, "connection-closed"),
+        BAD_RESPONSE(502, "bad-answer"),
+        TIMEOUT(504, "response-timeout"),
+        SHED(503, "overload"),
+        OPEN_CIRCUIT(503, "circuit-open"),
+        LOOP(508, "loop");
+
+        private final int status;
+        private final String code;
+
+        Cause(int status, String code) {
+            this.status = status;
+            this.code = code;
+        }
+
+        public int status() {
+            return status;
+        }
+
+        /// For programs.
+        public String code() {
+            return code;
+        }
+
+        /// Whether nothing of the request can have reached a service.
+        public boolean isBeforeSending() {
+            return this == REFUSED
+                    || this == CONNECT_TIMEOUT
+                    || this == UNKNOWN_HOST
+                    || this == TLS;
+        }
+    }
+}

@@ -1,0 +1,322 @@
+package io.mainstay.head.gateway.upstream;
+
+import io.mainstay.gateway.filter.LoadBalancingPolicy;
+import io.mainstay.gateway.filter.TargetUrl;
+import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.platform.Clock;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceInstancesView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Chooses the instance that a request goes to, from the registry's view in this process: what is registered or gone counts from the next request on. Thread-safe.
+///
+/// One that fails is passed over while there are others.
+public final class UpstreamLoadBalancer {
+
+    /// Spreads turns evenly, whatever the weights are.
+    private static final double GOLDEN_RATIO_STEP = 0.6180339887498949;
+
+    /// Spreads another choice evenly, independently of the first.
+    private static final double PLASTIC_RATIO_STEP = 0.7548776662466927;
+
+    /// Clients may name some, where a route lets them.
+    private static final int MAX_ADDRESSES = 10_000;
+
+    /// The present view of a service; `null`: there is none.
+    public interface RegistryLookup {
+
+        /// @param service in capitals
+        @Nullable ServiceInstancesView of(String namespace, String service);
+    }
+
+    /// @param view `null` for a fixed list of servers
+    /// @param weights sums from the first on
+    /// @param sinceMs Unix time from which on each is up
+    /// @param near those of the gateway's zone; `null`: there are none, or all are
+    private record Candidates(
+            @Nullable ServiceInstancesView view,
+            List<BackendInstance> backends,
+            long[] cumulativeWeights,
+            boolean equalWeights,
+            long[] upSinceMs,
+            @Nullable Candidates sameZone) {
+
+        long weight(int index) {
+            return cumulativeWeights[index] - (index == 0 ? 0 : cumulativeWeights[index - 1]);
+        }
+    }
+
+    private final RegistryLookup registry;
+    private final String zone;
+    private final Clock clock;
+    private final Map<String, Candidates> services = new ConcurrentHashMap<>();
+    private final Map<String, BackendInstance> backends = new ConcurrentHashMap<>();
+    private final Map<TargetUrl, BackendInstance> addresses = new ConcurrentHashMap<>();
+    private final AtomicInteger counter = new AtomicInteger();
+
+    /// @param zone of the gateway; empty: nobody said
+    public UpstreamLoadBalancer(RegistryLookup registry, String zone, Clock clock) {
+        this.registry = registry;
+        this.zone = zone;
+        this.clock = clock;
+    }
+
+    /// The place of an address, always the same for the same one.
+    public BackendInstance backend(String host, int port, boolean secure, boolean configured) {
+        String key = (secure ? "s" : "p") + (configured ? "n" : "r") + port + "/" + host;
+        BackendInstance cached = backends.get(key);
+        return cached != null
+                ? cached
+                : backends.computeIfAbsent(key, _ -> new BackendInstance(host, port, secure, configured));
+    }
+
+    /// Where a request for `url` goes.
+    ///
+    /// @param tried those that have failed for this request
+    /// @return `null`: no (other) instance is up
+    public @Nullable BackendInstance choose(TargetUrl url, LoadBalancingPolicy balance, GatewayRequest request, Set<BackendInstance> tried) {
+        if (!url.scheme().equals("lb")) {
+            BackendInstance cached = addresses.get(url);
+            return cached != null ? cached : backendForUrl(url);
+        }
+        Candidates all = candidatesFor(url.host(), balance);
+        if (all == null) {
+            return null;
+        }
+        Candidates sameZone = balance.zoneFirst() ? all.sameZone : null;
+        Candidates candidates = sameZone != null && hasHealthyInstance(sameZone, tried) ? sameZone : all;
+        return switch (balance.kind()) {
+            case ROUND_ROBIN -> roundRobin(candidates, balance.slowStartMs(), tried);
+            case LEAST_REQUESTS -> leastRequests(candidates, balance.slowStartMs(), tried);
+            case HASH -> {
+                String key = balance.key() == null ? null : balance.key().apply(request);
+                yield key == null
+                        ? roundRobin(candidates, balance.slowStartMs(), tried)
+                        : rendezvousHash(candidates, key, tried);
+            }
+        };
+    }
+
+    /// All instances that are up and have not failed lately.
+    public List<BackendInstance> healthyInstances(TargetUrl url, LoadBalancingPolicy balance) {
+        long now = clock.nanoTime();
+        Candidates candidates = url.scheme().equals("lb") ? candidatesFor(url.host(), balance) : null;
+        List<BackendInstance> all =
+                url.scheme().startsWith("http")
+                        ? List.of(backendForUrl(url))
+                        : candidates == null ? List.of() : candidates.backends;
+        return all.stream().filter(backend -> !backend.isEjected(now)).toList();
+    }
+
+    /// Whether one of them can be asked.
+    private boolean hasHealthyInstance(Candidates some, Set<BackendInstance> tried) {
+        long now = clock.nanoTime();
+        return some.backends.stream().anyMatch(backend -> !backend.isEjected(now) && !tried.contains(backend));
+    }
+
+    /// Which part of its load an instance gets that has come up lately: 0.1 to 1.
+    private double slowStartFactor(Candidates candidates, int index, long slowStartMs) {
+        long ageMs = slowStartMs == 0 ? 0 : clock.wallMs() - candidates.upSinceMs[index];
+        return ageMs >= slowStartMs ? 1 : Math.max(0.1, (double) ageMs / slowStartMs);
+    }
+
+    private BackendInstance backendForUrl(TargetUrl url) {
+        if (addresses.size() > MAX_ADDRESSES) {
+            addresses.clear();
+            backends.clear();
+        }
+        BackendInstance created = backend(url.host(), url.effectivePort(), url.isSecure(), url.operatorDefined());
+        addresses.put(url, created);
+        return created;
+    }
+
+    /// Whether there is an instance that was not tried; an address of its own always counts.
+    public boolean hasUntried(TargetUrl url, LoadBalancingPolicy balance, Set<BackendInstance> tried) {
+        if (!url.scheme().equals("lb")) {
+            return false;
+        }
+        Candidates candidates = candidatesFor(url.host(), balance);
+        return candidates != null && !tried.containsAll(candidates.backends);
+    }
+
+    /// @param service in capitals
+    public boolean isRegistered(String service) {
+        return registry.of(InstanceKey.DEFAULT_NAMESPACE, service) != null;
+    }
+
+    private @Nullable Candidates candidatesFor(String service, LoadBalancingPolicy balance) {
+        if (!balance.servers().isEmpty()) {
+            return fromServerList(balance.servers());
+        }
+        String namespace = balance.namespace();
+        ServiceInstancesView view = registry.of(namespace, service.toUpperCase(Locale.ROOT));
+        // Names of services have no slash.
+        String name =
+                namespace.equals(InstanceKey.DEFAULT_NAMESPACE)
+                        ? service
+                        : namespace + "/" + service;
+        name = balance.requiredLabels().isEmpty() ? name : name + "?" + balance.requiredLabels();
+        if (view == null) {
+            services.remove(name);
+            return null;
+        }
+        Candidates cached = services.get(name);
+        if (cached == null || !sameView(cached.view, view)) {
+            cached = buildCandidates(view, balance.requiredLabels());
+            services.put(name, cached);
+        }
+        return cached.backends.isEmpty() ? null : cached;
+    }
+
+    private Candidates fromServerList(List<TargetUrl> servers) {
+        List<BackendInstance> all = new ArrayList<>(servers.size());
+        long[] sums = new long[servers.size()];
+        for (int index = 0; index < sums.length; index++) {
+            BackendInstance cached = addresses.get(servers.get(index));
+            all.add(cached != null ? cached : backendForUrl(servers.get(index)));
+            sums[index] = index + 1;
+        }
+        return new Candidates(null, all, sums, true, new long[sums.length], null);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each change makes a new view
+    private static boolean sameView(@Nullable ServiceInstancesView backend, ServiceInstancesView other) {
+        return backend == other;
+    }
+
+    private Candidates buildCandidates(ServiceInstancesView view, Map<String, String> requiredLabels) {
+        List<RegisteredInstance> up =
+                view.instances().stream()
+                        .filter(backend -> backend.status() == ServiceInstanceStatus.UP && backend.weight() > 0)
+                        .filter(backend -> matchesLabels(backend, requiredLabels))
+                        .toList();
+        List<RegisteredInstance> sameZone =
+                zone.isEmpty()
+                        ? List.of()
+                        : up.stream().filter(backend -> backend.zone().equals(zone)).toList();
+        boolean some = !sameZone.isEmpty() && sameZone.size() < up.size();
+        return buildCandidates(view, up, some ? buildCandidates(view, sameZone, null) : null);
+    }
+
+    private static boolean matchesLabels(RegisteredInstance instance, Map<String, String> requiredLabels) {
+        return requiredLabels.entrySet().stream()
+                .allMatch(
+                        wanted ->
+                                wanted.getValue().equals(instance.labels().get(wanted.getKey()))
+                                        || wanted.getValue()
+                                                .equals(instance.metadata().get(wanted.getKey())));
+    }
+
+    private Candidates buildCandidates(ServiceInstancesView view, List<RegisteredInstance> instances, @Nullable Candidates sameZone) {
+        List<BackendInstance> up = new ArrayList<>();
+        long[] sums = new long[instances.size()];
+        long[] sinceMs = new long[instances.size()];
+        long sum = 0;
+        boolean equal = true;
+        for (int index = 0; index < sums.length; index++) {
+            RegisteredInstance instance = instances.get(index);
+            boolean secure = !instance.port().enabled() && instance.securePort().enabled();
+            String host =
+                    // A certificate names the host.
+                    secure || instance.ip().isEmpty() ? instance.host() : instance.ip();
+            int port = (secure ? instance.securePort() : instance.port()).number();
+            up.add(backend(host, port, secure, false));
+            equal &= instance.weight() == instances.getFirst().weight();
+            sum += instance.weight();
+            sums[index] = sum;
+            sinceMs[index] = instance.upSinceMs();
+        }
+        return new Candidates(view, List.copyOf(up), sums, equal, sinceMs, sameZone);
+    }
+
+    private @Nullable BackendInstance leastRequests(Candidates candidates, long slowStartMs, Set<BackendInstance> tried) {
+        List<BackendInstance> all = candidates.backends;
+        int from = counter.getAndIncrement() & Integer.MAX_VALUE;
+        long now = clock.nanoTime();
+        BackendInstance best = null;
+        double minLoad = Double.MAX_VALUE;
+        for (int i = 0; i < all.size(); i++) {
+            int index = (from + i) % all.size();
+            BackendInstance backend = all.get(index);
+            double weight = candidates.weight(index) * slowStartFactor(candidates, index, slowStartMs);
+            // One that has failed lately comes behind all others.
+            double load = (backend.inFlight() + 1.0) / weight + (backend.isEjected(now) ? 1e9 : 0);
+            if (load < minLoad && !tried.contains(backend)) {
+                best = backend;
+                minLoad = load;
+            }
+        }
+        return best;
+    }
+
+    /// The instance that the key ranks highest: when one goes, only its own keys move.
+    private @Nullable BackendInstance rendezvousHash(Candidates candidates, String key, Set<BackendInstance> tried) {
+        long now = clock.nanoTime();
+        BackendInstance best = null;
+        double highest = Double.NEGATIVE_INFINITY;
+        for (int index = 0; index < candidates.backends.size(); index++) {
+            BackendInstance backend = candidates.backends.get(index);
+            long weight = candidates.weight(index);
+            double sample = toUnitInterval(key.hashCode() * 31L + backend.toString().hashCode());
+            double score = -weight / Math.log(sample) - (backend.isEjected(now) ? 1e12 : 0);
+            if (score > highest && !tried.contains(backend)) {
+                best = backend;
+                highest = score;
+            }
+        }
+        return best;
+    }
+
+    /// Between 0 and 1, without a pattern in near numbers.
+    private static double toUnitInterval(long number) {
+        long mixed = (number ^ (number >>> 32)) * 0x9E3779B97F4A7C15L;
+        mixed = (mixed ^ (mixed >>> 29)) * 0xBF58476D1CE4E5B9L;
+        return ((mixed ^ (mixed >>> 32)) >>> 11) * 0x1.0p-53 + 0x1.0p-54;
+    }
+
+    private @Nullable BackendInstance roundRobin(Candidates candidates, long slowStartMs, Set<BackendInstance> tried) {
+        List<BackendInstance> all = candidates.backends;
+        int next = counter.getAndIncrement() & Integer.MAX_VALUE;
+        int from = candidates.equalWeights ? next % all.size() : weightedIndex(candidates, next);
+        long now = clock.nanoTime();
+        BackendInstance ejected = null;
+        BackendInstance warmingUp = null;
+        for (int i = 0; i < all.size(); i++) {
+            int index = (from + i) % all.size();
+            BackendInstance backend = all.get(index);
+            if (tried.contains(backend)) {
+                continue;
+            }
+            if (backend.isEjected(now)) {
+                ejected = ejected == null ? backend : ejected;
+            } else if (next * PLASTIC_RATIO_STEP % 1 < slowStartFactor(candidates, index, slowStartMs)) {
+                return backend;
+            } else {
+                warmingUp = warmingUp == null ? backend : warmingUp;
+            }
+        }
+        // All that are left have failed lately: one of them is better than none.
+        return warmingUp == null ? ejected : warmingUp;
+    }
+
+    private static int weightedIndex(Candidates candidates, int next) {
+        long[] sums = candidates.cumulativeWeights;
+        double sample = (next * GOLDEN_RATIO_STEP % 1) * sums[sums.length - 1];
+        int index = 0;
+        while (sums[index] <= sample) {
+            index++;
+        }
+        return index;
+    }
+}

@@ -1,0 +1,64 @@
+package io.mainstay.head.gateway;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.util.ResourceLeakDetector;
+import io.netty.util.ResourceLeakDetector.Level;
+
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Netty's leak detector, which looks at every buffer while this is open.
+final class BufferLeakDetector implements AutoCloseable {
+
+    private static final int MAX_TRIES = 200;
+    private static final AtomicLong DELIBERATE_LEAKS = new AtomicLong();
+
+    private final Level before = ResourceLeakDetector.getLevel();
+    private final Logger log = (Logger) LoggerFactory.getLogger(ResourceLeakDetector.class);
+    private final ListAppender<ILoggingEvent> reports = new ListAppender<>();
+
+    BufferLeakDetector() {
+        ResourceLeakDetector.setLevel(Level.PARANOID);
+        reports.start();
+        log.addAppender(reports);
+    }
+
+    /// Buffers that nobody has released, with the places that had them. One is lost on purpose: when that is found, the earlier ones are, too.
+    List<String> findLeaks() {
+        for (int i = 0; i < MAX_TRIES && texts(true).isEmpty(); i++) {
+            leakOneBuffer();
+            System.gc();
+            // The detector tells when the next buffer is made.
+            PooledByteBufAllocator.DEFAULT.buffer(1).release();
+        }
+        if (texts(true).isEmpty()) {
+            throw new AssertionError("the detector does not see what is lost");
+        }
+        return texts(false);
+    }
+
+    /// Each with a note of its own, since the detector tells the same loss once only.
+    private static void leakOneBuffer() {
+        PooledByteBufAllocator.DEFAULT.buffer(1).touch("the " + DELIBERATE_LEAKS.incrementAndGet() + "th");
+    }
+
+    private List<String> texts(boolean deliberate) {
+        return List.copyOf(reports.list).stream()
+                .map(ILoggingEvent::getFormattedMessage)
+                .filter(text -> text.contains("LEAK"))
+                .filter(text -> text.contains("loseOne") == deliberate)
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        log.detachAppender(reports);
+        ResourceLeakDetector.setLevel(before);
+    }
+}

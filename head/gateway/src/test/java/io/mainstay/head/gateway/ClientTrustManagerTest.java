@@ -1,0 +1,56 @@
+package io.mainstay.head.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsPair;
+import io.netty.handler.ssl.SslContext;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+
+/// Authorities stand for clients here.
+class ClientTrustManagerTest {
+
+    @TempDir Path directory;
+
+    @Test
+    void revokedCertificateIsRejected() throws Exception {
+        TestKeys keys = new TestKeys(directory);
+        X509Certificate ann = keys.generate("ann");
+        X509Certificate bob = keys.generate("bob");
+        Path authority = keys.certificate("ann");
+        Path revoked = directory.resolve("revoked.pem");
+        keys.revoke("ann", "2", revoked);
+        check(authority, revoked, ann);
+        assertThatThrownBy(() -> check(authority, revoked, bob))
+                .isInstanceOf(CertificateException.class);
+        SniCertificateStore port =
+                new SniCertificateStore(new TlsKeys(authority, keys.key("ann")), null, authority, revoked);
+        SslContext before = port.map("localhost");
+        assertThat(port.reload()).isFalse();
+
+        keys.revoke("ann", ann.getSerialNumber().toString(), revoked);
+        assertThatThrownBy(() -> check(authority, revoked, ann))
+                .isInstanceOf(CertificateException.class)
+                .hasMessage("the certificate of CN=ann is revoked");
+        assertThat(port.reload()).isTrue();
+        assertThat(port.map("localhost")).isNotSameAs(before);
+
+        keys.revoke("bob", "2", revoked);
+        assertThatThrownBy(() -> check(authority, revoked, ann))
+                .isInstanceOf(TlsPair.Unusable.class)
+                .hasMessageStartingWith("gateway-tls.client-revoked: ")
+                .hasMessageEndingWith("holds a list of CN=bob, which is no authority here");
+    }
+
+    private static void check(Path authority, Path revoked, X509Certificate client)
+            throws Exception {
+        ClientTrustManager.of(authority, revoked).checkClientTrusted(new X509Certificate[] {client}, "EC");
+    }
+}
