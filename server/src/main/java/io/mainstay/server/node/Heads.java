@@ -35,7 +35,7 @@ final class Heads {
             factory.prepare(context);
         }
         for (HeadFactory factory : factories) {
-            if (!queues && factory.needsQueues() && factory.isOn(context.settings())) {
+            if (!queues && factory.requiresDataReplica() && factory.isOn(context.settings())) {
                 LOG.info(
                         "{} is not served here: what it needs is on other nodes of the cluster",
                         factory.ports().getFirst().speaks());

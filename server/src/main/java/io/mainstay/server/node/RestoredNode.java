@@ -7,7 +7,7 @@ import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.server.config.NodeConfig;
-import io.mainstay.transactions.api.Transactions;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.io.IOException;
 import java.util.List;
@@ -68,7 +68,7 @@ public final class RestoredNode {
             ServiceRegistry registry = services.get(ServiceRegistry.class);
             List<RegistryView> views = registry.namespaces().stream().map(registry::view).toList();
             MessagingTotals.Totals messaging = services.get(MessagingTotals.class).compute();
-            Transactions transactions = services.get(Transactions.class);
+            GlobalTransactionCoordinator transactions = services.get(GlobalTransactionCoordinator.class);
             return new Contents(
                     core.groups().clusterId(),
                     views.stream().mapToInt(view -> view.services().size()).sum(),
@@ -80,7 +80,7 @@ public final class RestoredNode {
                     messaging.ready(),
                     services.get(AccessControl.class).users().size(),
                     services.get(io.mainstay.log.api.TopicStore.class).topics().all().size(),
-                    transactions.totals().open(),
+                    transactions.stats().open(),
                     transactions.jobs().all().size());
         }
     }

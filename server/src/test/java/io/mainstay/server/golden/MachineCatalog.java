@@ -42,20 +42,20 @@ import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.state.RegistryMachine;
-import io.mainstay.transactions.api.Draft;
-import io.mainstay.transactions.api.Mode;
-import io.mainstay.transactions.api.Terms;
-import io.mainstay.transactions.command.TransactionCommand;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.TransactionCommandCodec;
-import io.mainstay.transactions.finding.command.FindingCommand;
-import io.mainstay.transactions.finding.state.FindingMachine;
-import io.mainstay.transactions.job.command.JobCommand;
-import io.mainstay.transactions.job.state.JobMachine;
-import io.mainstay.transactions.lock.command.LockCommand;
-import io.mainstay.transactions.lock.state.LockMachine;
+import io.mainstay.transactions.finding.command.DiscrepancyCommand;
+import io.mainstay.transactions.finding.state.DiscrepancyMachine;
+import io.mainstay.transactions.job.command.ScheduledJobCommand;
+import io.mainstay.transactions.job.state.ScheduledJobMachine;
+import io.mainstay.transactions.lock.command.RowLockCommand;
+import io.mainstay.transactions.lock.state.RowLockMachine;
 import io.mainstay.transactions.state.TransactionMachine;
-import io.mainstay.transactions.topic.state.TopicMachine;
-import io.mainstay.transactions.view.TransactionView;
+import io.mainstay.transactions.topic.state.MessageTopicMachine;
+import io.mainstay.transactions.view.GlobalTransactionView;
 
 import java.util.List;
 
@@ -105,41 +105,41 @@ final class MachineCatalog {
                             GatewayCommandCodec::encode,
                             _ -> GatewayCommandCodec.LEVEL),
                     Machine.of(
-                                    () -> new TransactionMachine(new TransactionView(), _ -> {}),
-                                    TransactionCommand.class,
+                                    () -> new TransactionMachine(new GlobalTransactionView(), _ -> {}),
+                                    GlobalTransactionCommand.class,
                                     TransactionCommandCodec::encode,
                                     TransactionCommandCodec::level)
                             .withExamples(
                                     List.of(
-                                            new TransactionCommand.Prepare(
-                                                    new Draft(
+                                            new GlobalTransactionCommand.Prepare(
+                                                    new TransactionDraft(
                                                             "saga",
-                                                            Mode.STATE_MACHINE,
-                                                            Terms.USUAL,
+                                                            TransactionMode.STATE_MACHINE,
+                                                            TransactionPolicy.DEFAULT,
                                                             "",
                                                             "",
                                                             "",
                                                             List.of())))),
                     Machine.of(
-                            LockMachine::new,
-                            LockCommand.class,
-                            LockCommand::encode,
-                            _ -> LockCommand.LEVEL),
+                            RowLockMachine::new,
+                            RowLockCommand.class,
+                            RowLockCommand::encode,
+                            _ -> RowLockCommand.LEVEL),
                     Machine.of(
-                            JobMachine::new,
-                            JobCommand.class,
-                            JobCommand::encode,
-                            _ -> JobCommand.LEVEL),
+                            ScheduledJobMachine::new,
+                            ScheduledJobCommand.class,
+                            ScheduledJobCommand::encode,
+                            _ -> ScheduledJobCommand.LEVEL),
                     Machine.of(
-                            TopicMachine::new,
-                            io.mainstay.transactions.topic.command.TopicCommand.class,
-                            io.mainstay.transactions.topic.command.TopicCommand::encode,
-                            _ -> io.mainstay.transactions.topic.command.TopicCommand.LEVEL),
+                            MessageTopicMachine::new,
+                            io.mainstay.transactions.topic.command.MessageTopicCommand.class,
+                            io.mainstay.transactions.topic.command.MessageTopicCommand::encode,
+                            _ -> io.mainstay.transactions.topic.command.MessageTopicCommand.LEVEL),
                     Machine.of(
-                            FindingMachine::new,
-                            FindingCommand.class,
-                            FindingCommand::encode,
-                            _ -> FindingCommand.LEVEL),
+                            DiscrepancyMachine::new,
+                            DiscrepancyCommand.class,
+                            DiscrepancyCommand::encode,
+                            _ -> DiscrepancyCommand.LEVEL),
                     Machine.of(
                             () -> new TopicsMachine(() -> new SlotMap(2)),
                             TopicMetadataCommand.class,

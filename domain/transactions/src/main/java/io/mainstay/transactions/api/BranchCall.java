@@ -13,9 +13,9 @@ import java.util.SortedMap;
 public record BranchCall(
         String gid,
         long number,
-        Mode mode,
+        TransactionMode mode,
         String branch,
-        Op op,
+        BranchOperation op,
         String target,
         String payload,
         SortedMap<String, String> headers,

@@ -3,12 +3,12 @@ package io.mainstay.transactions.api;
 /// What a branch answered.
 ///
 /// @param problem for people, at most [TransactionLimits#PROBLEM_LENGTH] characters; empty: none
-public record CallResult(Answer answer, String problem) {
+public record CallResult(Kind kind, String problem) {
 
-    public static final CallResult SUCCESS = new CallResult(Answer.SUCCESS, "");
+    public static final CallResult SUCCESS = new CallResult(Kind.SUCCESS, "");
 
     /// Numbers are on disk and are never used again.
-    public enum Answer {
+    public enum Kind {
         SUCCESS(1),
         /// It cannot be done, and was not.
         FAILURE(2),
@@ -19,7 +19,7 @@ public record CallResult(Answer answer, String problem) {
 
         private final int number;
 
-        Answer(int number) {
+        Kind(int number) {
             this.number = number;
         }
 
@@ -29,12 +29,12 @@ public record CallResult(Answer answer, String problem) {
     }
 
     public CallResult {
-        if (problem.length() > TransactionLimits.PROBLEM_LENGTH) {
-            problem = problem.substring(0, TransactionLimits.PROBLEM_LENGTH - 1) + "…";
+        if (problem.length() > TransactionLimits.MAX_PROBLEM_LENGTH) {
+            problem = problem.substring(0, TransactionLimits.MAX_PROBLEM_LENGTH - 1) + "…";
         }
     }
 
     public static CallResult unknown(String problem) {
-        return new CallResult(Answer.UNKNOWN, problem);
+        return new CallResult(Kind.UNKNOWN, problem);
     }
 }

@@ -16,15 +16,15 @@ import java.util.stream.Stream;
 public record GlobalTransaction(
         String gid,
         long number,
-        Mode mode,
-        Status status,
-        Terms terms,
-        Leg check,
+        TransactionMode mode,
+        TransactionStatus status,
+        TransactionPolicy policy,
+        BranchLeg check,
         String note,
         String user,
-        List<Branch> branches,
+        List<TransactionBranch> branches,
         String reason,
-        List<Act> acts,
+        List<AuditEntry> auditEntries,
         long createdMs,
         long changedMs,
         long dueMs) {
@@ -34,30 +34,30 @@ public record GlobalTransaction(
 
     public GlobalTransaction {
         branches = List.copyOf(branches);
-        acts = List.copyOf(acts);
+        auditEntries = List.copyOf(auditEntries);
     }
 
     /// What an operator did.
     ///
     /// @param what `retry`, `compensate`, `skip 01`, `stop`
-    public record Act(long atMs, String user, String what, String reason) {}
+    public record AuditEntry(long atMs, String user, String action, String reason) {}
 
     /// The same with other branches.
-    public GlobalTransaction with(List<Branch> others) {
+    public GlobalTransaction withBranches(List<TransactionBranch> newBranches) {
         return new GlobalTransaction(
-                gid, number, mode, status, terms, check, note, user, others, reason, acts,
+                gid, number, mode, status, policy, check, note, user, newBranches, reason, auditEntries,
                 createdMs, changedMs, dueMs);
     }
 
     /// Returns this transaction with other terms.
-    public GlobalTransaction withTerms(Terms newTerms) {
+    public GlobalTransaction withPolicy(TransactionPolicy newPolicy) {
         return new GlobalTransaction(
-                gid, number, mode, status, newTerms, check, note, user, branches, reason, acts,
+                gid, number, mode, status, newPolicy, check, note, user, branches, reason, auditEntries,
                 createdMs, changedMs, dueMs);
     }
 
     public boolean hasEnded() {
-        return status.isEnd();
+        return status.isFinal();
     }
 
     /// Whether its timeout aborted it.
@@ -67,25 +67,25 @@ public record GlobalTransaction(
 
     /// Whether it was ended by force, without calls to its remaining branches.
     public boolean isStopped() {
-        return status == Status.FAILED && !acts.isEmpty() && acts.getLast().what().equals("stop");
+        return status == TransactionStatus.FAILED && !auditEntries.isEmpty() && auditEntries.getLast().action().equals("stop");
     }
 
     /// Whether an operator skipped a call.
     public boolean hasSkippedCalls() {
         return branches.stream()
                 .flatMap(branch -> Stream.of(branch.forward(), branch.backward()))
-                .anyMatch(leg -> leg.state() == Leg.State.SKIPPED);
+                .anyMatch(leg -> leg.state() == BranchLeg.State.SKIPPED);
     }
 
     /// Whether its first branch is a saga's engine; see [Mode#STATE_MACHINE].
     public boolean hasEngine() {
-        return (mode == Mode.STATE_MACHINE || mode == Mode.XA)
+        return (mode == TransactionMode.STATE_MACHINE || mode == TransactionMode.XA)
                 && !branches.isEmpty()
-                && branches.getFirst().id().equals(Branch.ENGINE_ID);
+                && branches.getFirst().id().equals(TransactionBranch.ENGINE_ID);
     }
 
-    public Optional<Branch> branch(String id) {
-        for (Branch branch : branches) {
+    public Optional<TransactionBranch> branch(String id) {
+        for (TransactionBranch branch : branches) {
             if (branch.id().equals(id)) {
                 return Optional.of(branch);
             }
@@ -94,41 +94,41 @@ public record GlobalTransaction(
     }
 
     /// What it takes in memory, about.
-    public long bytes() {
+    public long estimatedBytes() {
         long bytes = 500L + note.length();
-        for (Branch branch : branches) {
+        for (TransactionBranch branch : branches) {
             bytes += 300L + branch.payload().length();
         }
         return bytes;
     }
 
     /// What its status is about: the question to its sender, or one way of each branch.
-    private Stream<Leg> now() {
+    private Stream<BranchLeg> activeLegs() {
         return switch (status) {
             case PREPARED -> Stream.of(check);
-            case SUBMITTED -> branches.stream().map(Branch::forward);
-            case ABORTING -> branches.stream().map(Branch::backward);
+            case SUBMITTED -> branches.stream().map(TransactionBranch::forward);
+            case ABORTING -> branches.stream().map(TransactionBranch::backward);
             case SUCCEEDED, FAILED -> Stream.empty();
         };
     }
 
     /// Whether only an operator goes on: a call had no result for too long.
     public boolean isParked() {
-        return now().anyMatch(leg -> leg.state() == Leg.State.PARKED);
+        return activeLegs().anyMatch(leg -> leg.state() == BranchLeg.State.PARKED);
     }
 
     /// Whether it waits, for time or an operator, since a call had no result.
-    public boolean isPaused() {
-        return now().anyMatch(Leg::isHeldUp);
+    public boolean isAwaitingRetry() {
+        return activeLegs().anyMatch(BranchLeg::isAwaitingRetry);
     }
 
     /// Whether a call had no result; there will be another one or it is under way, unless it is parked.
-    public boolean isHeldUp() {
-        return now().anyMatch(Leg::hadNoResult);
+    public boolean isStalled() {
+        return activeLegs().anyMatch(BranchLeg::hadNoResult);
     }
 
     /// What the first call without a result complained about; empty: nothing.
     public String problem() {
-        return now().filter(Leg::hadNoResult).map(Leg::problem).findFirst().orElse("");
+        return activeLegs().filter(BranchLeg::hadNoResult).map(BranchLeg::problem).findFirst().orElse("");
     }
 }

@@ -12,8 +12,8 @@ public sealed interface JobOutcome {
     ///
     /// @param passing whether the same wish may succeed later
     /// @param why for people
-    record Refused(boolean passing, String why) implements JobOutcome {}
+    record Rejected(boolean retryable, String message) implements JobOutcome {}
 
     /// It may have happened; the same again does no harm.
-    record Unknown(String why) implements JobOutcome {}
+    record Unknown(String message) implements JobOutcome {}
 }

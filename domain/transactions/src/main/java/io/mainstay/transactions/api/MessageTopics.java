@@ -12,18 +12,18 @@ public interface MessageTopics {
     /// The scheme for a message of bytes, which its payload has in base64.
     String BYTES_SCHEME = "topic+bytes";
 
-    int MOST = 1_000;
-    int MOST_SUBSCRIBERS = 99;
-    int REMARK_LENGTH = 300;
+    int MAX_TOPICS = 1_000;
+    int MAX_SUBSCRIBERS = 99;
+    int MAX_REMARK_LENGTH = 300;
 
     /// By name.
     List<MessageTopic> all();
 
     /// Adds an address to a topic, which is made if need be. One that it has already gets the remark.
-    void subscribe(String topic, String address, String remark, Consumer<TopicOutcome> done);
+    void subscribe(String topic, String address, String remark, Consumer<MessageTopicOutcome> done);
 
     /// A topic stays when its last subscriber goes.
-    void unsubscribe(String topic, String address, Consumer<TopicOutcome> done);
+    void unsubscribe(String topic, String address, Consumer<MessageTopicOutcome> done);
 
-    void delete(String topic, Consumer<TopicOutcome> done);
+    void delete(String topic, Consumer<MessageTopicOutcome> done);
 }

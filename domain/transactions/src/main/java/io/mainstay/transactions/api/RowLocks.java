@@ -21,21 +21,21 @@ public interface RowLocks {
     /// Whether no other transaction than `gid` has one of the rows. Sees everything that was granted before the question, on whichever node.
     ///
     /// @param done also told `false` if nobody knows
-    void isFree(String database, String gid, List<String> rows, Consumer<Boolean> done);
+    void checkLockable(String database, String gid, List<String> rows, Consumer<Boolean> done);
 
     /// How many rows are held on this node.
-    long held();
+    long lockedRowCount();
 
     /// What became of a wish for rows.
     sealed interface LockOutcome {
 
         /// @param fresh those that the transaction did not have before
-        record Granted(List<String> fresh) implements LockOutcome {}
+        record Granted(List<String> newlyLocked) implements LockOutcome {}
 
         /// Another transaction has one of them.
-        record Held(String row, String gid) implements LockOutcome {}
+        record Locked(String row, String gid) implements LockOutcome {}
 
         /// Nobody knows, or not now: trying again is safe.
-        record Unavailable(String why) implements LockOutcome {}
+        record Unavailable(String message) implements LockOutcome {}
     }
 }

@@ -9,7 +9,7 @@ public record SubmitOptions(boolean hasRequestTimeout, boolean hasRetryInterval)
     public static final SubmitOptions NONE = new SubmitOptions(false, false);
 
     /// Returns whether a submit with these terms could change a prepared transaction.
-    public boolean setsAnyOf(Terms submitted) {
+    public boolean setsAnyOf(TransactionPolicy submitted) {
         return hasRequestTimeout
                 || hasRetryInterval
                 || submitted.delayMs() > 0
@@ -20,15 +20,15 @@ public record SubmitOptions(boolean hasRequestTimeout, boolean hasRetryInterval)
     /// one that comes only with the submit counts from the submit.
     ///
     /// @param ageMs the time since the prepare
-    public Terms merge(Terms prepared, Terms submitted, long ageMs) {
+    public TransactionPolicy merge(TransactionPolicy prepared, TransactionPolicy submitted, long ageMs) {
         boolean addsDelay = prepared.delayMs() == 0 && submitted.delayMs() > 0;
-        Terms retry = hasRetryInterval ? submitted : prepared;
-        return new Terms(
+        TransactionPolicy retry = hasRetryInterval ? submitted : prepared;
+        return new TransactionPolicy(
                 prepared.timeoutMs(),
                 hasRequestTimeout ? submitted.requestMs() : prepared.requestMs(),
                 retry.retryMs(),
-                retry.longestRetryMs(),
-                prepared.giveUpMs(),
+                retry.maxRetryMs(),
+                prepared.parkAfterMs(),
                 prepared.retryLimit(),
                 addsDelay ? ageMs + submitted.delayMs() : prepared.delayMs(),
                 submitted.headers().isEmpty() ? prepared.headers() : submitted.headers());

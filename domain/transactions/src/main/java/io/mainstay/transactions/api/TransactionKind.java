@@ -35,11 +35,11 @@ public enum TransactionKind {
         if (transaction.branches().stream().anyMatch(branch -> hasType(branch, "AT/"))) {
             return AT;
         }
-        Branch first = transaction.branches().getFirst();
+        TransactionBranch first = transaction.branches().getFirst();
         return hasType(first, "TCC/") ? TCC : hasType(first, "SAGA") ? SAGA : XA;
     }
 
-    private static boolean hasType(Branch branch, String type) {
+    private static boolean hasType(TransactionBranch branch, String type) {
         return branch.forward().target().startsWith(SEATA + type);
     }
 }

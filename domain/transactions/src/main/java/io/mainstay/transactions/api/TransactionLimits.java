@@ -3,46 +3,46 @@ package io.mainstay.transactions.api;
 /// What is taken. Lengths are characters.
 public final class TransactionLimits {
 
-    public static final int GID_LENGTH = 128;
+    public static final int MAX_GID_LENGTH = 128;
 
-    public static final int BRANCH_ID_LENGTH = 64;
+    public static final int MAX_BRANCH_ID_LENGTH = 64;
 
-    public static final int TARGET_LENGTH = 2_048;
+    public static final int MAX_TARGET_LENGTH = 2_048;
 
     /// Of one transaction.
-    public static final int BRANCHES = 200;
+    public static final int MAX_BRANCHES = 200;
 
     /// Branches of one transaction that grows by [Transactions#addBranch].
     public static final int MAX_ADDED_BRANCHES = 10_000;
 
     /// Of one transaction with all its payloads, in UTF-8: an entry of the log has room for it.
-    public static final int BYTES = 1_000_000;
+    public static final int MAX_BYTES = 1_000_000;
 
     /// What is kept of an error.
-    public static final int PROBLEM_LENGTH = 300;
+    public static final int MAX_PROBLEM_LENGTH = 300;
 
     /// Of a workflow's result, and of what its program says of a failure.
-    public static final int RESULT_LENGTH = 4_096;
+    public static final int MAX_RESULT_LENGTH = 4_096;
 
     /// What operators did to one transaction, of which the latest are kept.
-    public static final int ACTS = 20;
+    public static final int MAX_AUDIT_ENTRIES = 20;
 
     /// Longest of all times.
-    public static final long LONGEST_MS = 365L * 86_400_000;
+    public static final long MAX_DURATION_MS = 365L * 86_400_000;
 
     private TransactionLimits() {}
 
     /// Whether it may name a transaction: 1 to 128 printable characters without spaces.
-    public static boolean isGid(String gid) {
-        return isName(gid, GID_LENGTH);
+    public static boolean isValidGid(String gid) {
+        return isValidName(gid, MAX_GID_LENGTH);
     }
 
-    public static boolean isBranchId(String id) {
-        return isName(id, BRANCH_ID_LENGTH);
+    public static boolean isValidBranchId(String id) {
+        return isValidName(id, MAX_BRANCH_ID_LENGTH);
     }
 
-    private static boolean isName(String name, int most) {
-        if (name.isEmpty() || name.length() > most) {
+    private static boolean isValidName(String name, int maxLength) {
+        if (name.isEmpty() || name.length() > maxLength) {
             return false;
         }
         for (int i = 0; i < name.length(); i++) {

@@ -12,15 +12,15 @@ public sealed interface TransactionOutcome {
     /// The transaction is in a state that does not allow it. It did not happen, and will not by trying again.
     ///
     /// @param why a sentence
-    record Conflict(GlobalTransaction transaction, String why) implements TransactionOutcome {}
+    record Conflict(GlobalTransaction transaction, String message) implements TransactionOutcome {}
 
     /// Certainly did not happen.
     ///
     /// @param why a sentence that says what was refused, and what is allowed
-    record Refused(Reason reason, String why) implements TransactionOutcome {}
+    record Rejected(Reason reason, String message) implements TransactionOutcome {}
 
     /// May or may not have happened. Every change may be tried again: it is idempotent.
-    record Unknown(String why) implements TransactionOutcome {}
+    record Unknown(String message) implements TransactionOutcome {}
 
     enum Reason {
         /// The request itself cannot be taken.

@@ -3,25 +3,25 @@ package io.mainstay.transactions.command;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.transactions.api.CallResult;
-import io.mainstay.transactions.api.CallResult.Answer;
-import io.mainstay.transactions.api.Mode;
-import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.CallResult.Kind;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.api.SubmitOptions;
-import io.mainstay.transactions.api.Transactions.Operation;
-import io.mainstay.transactions.api.Transactions.What;
-import io.mainstay.transactions.command.TransactionCommand.Abort;
-import io.mainstay.transactions.command.TransactionCommand.AddBranch;
-import io.mainstay.transactions.command.TransactionCommand.Answered;
-import io.mainstay.transactions.command.TransactionCommand.Finish;
-import io.mainstay.transactions.command.TransactionCommand.Fire;
-import io.mainstay.transactions.command.TransactionCommand.Forget;
-import io.mainstay.transactions.command.TransactionCommand.Operate;
-import io.mainstay.transactions.command.TransactionCommand.Prepare;
-import io.mainstay.transactions.command.TransactionCommand.Register;
-import io.mainstay.transactions.command.TransactionCommand.ReportSaga;
-import io.mainstay.transactions.command.TransactionCommand.Submit;
-import io.mainstay.transactions.command.TransactionCommand.SubmitWithOptions;
-import io.mainstay.transactions.command.TransactionCommand.UpdateBranch;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
+import io.mainstay.transactions.command.GlobalTransactionCommand.AddBranch;
+import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Finish;
+import io.mainstay.transactions.command.GlobalTransactionCommand.FireTimers;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Operate;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Prepare;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
+import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
+import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
+import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
 
 import java.nio.ByteBuffer;
 
@@ -38,10 +38,10 @@ public final class TransactionCommandCodec {
     private static final int SUBMIT = 2;
     private static final int ABORT = 3;
     private static final int REGISTER = 4;
-    private static final int ANSWERED = 5;
-    private static final int FIRE = 6;
+    private static final int RECORD_RESULT = 5;
+    private static final int FIRE_TIMERS = 6;
     private static final int OPERATE = 7;
-    private static final int FORGET = 8;
+    private static final int PURGE = 8;
     private static final int FINISH = 9;
     private static final int ADD_BRANCH = 10;
     private static final int UPDATE_BRANCH = 11;
@@ -51,27 +51,27 @@ public final class TransactionCommandCodec {
     private TransactionCommandCodec() {}
 
     /// The [FormatLevel] that a member must know to read the command.
-    public static int level(TransactionCommand command) {
+    public static int level(GlobalTransactionCommand command) {
         return switch (command) {
             case AddBranch _, UpdateBranch _, ReportSaga _, SubmitWithOptions _ -> FormatLevel.V0_3;
-            case Prepare(var draft) when draft.mode() == Mode.STATE_MACHINE -> FormatLevel.V0_3;
-            case Submit(var draft) when draft.mode() == Mode.STATE_MACHINE -> FormatLevel.V0_3;
+            case Prepare(var draft) when draft.mode() == TransactionMode.STATE_MACHINE -> FormatLevel.V0_3;
+            case Submit(var draft) when draft.mode() == TransactionMode.STATE_MACHINE -> FormatLevel.V0_3;
             case Finish _ -> WORKFLOW_LEVEL;
-            case Prepare(var draft) when draft.mode() == Mode.WORKFLOW -> WORKFLOW_LEVEL;
-            case Submit(var draft) when draft.mode() == Mode.WORKFLOW -> WORKFLOW_LEVEL;
+            case Prepare(var draft) when draft.mode() == TransactionMode.WORKFLOW -> WORKFLOW_LEVEL;
+            case Submit(var draft) when draft.mode() == TransactionMode.WORKFLOW -> WORKFLOW_LEVEL;
             case Prepare _,
                     Submit _,
                     Abort _,
                     Register _,
-                    Answered _,
-                    Fire _,
+                    RecordResult _,
+                    FireTimers _,
                     Operate _,
-                    Forget _ ->
+                    Purge _ ->
                     LEVEL;
         };
     }
 
-    public static ByteBuffer encode(TransactionCommand command) {
+    public static ByteBuffer encode(GlobalTransactionCommand command) {
         TransactionWriter out = new TransactionWriter(256);
         switch (command) {
             case Prepare(var draft) -> {
@@ -99,33 +99,33 @@ public final class TransactionCommandCodec {
             }
             case UpdateBranch(String gid, String id, String payload) ->
                     out.number(UPDATE_BRANCH).text(gid).text(id).text(payload);
-            case ReportSaga(String gid, Status status, String reason) ->
+            case ReportSaga(String gid, TransactionStatus status, String reason) ->
                     out.number(REPORT_SAGA).text(gid).number(status.number()).text(reason);
-            case Answered(long number, int leg, int attempt, CallResult result) ->
-                    out.number(ANSWERED)
+            case RecordResult(long number, int leg, int attempt, CallResult result) ->
+                    out.number(RECORD_RESULT)
                             .number(number)
                             .number(leg)
                             .number(attempt)
-                            .number(result.answer().number())
+                            .number(result.kind().number())
                             .text(result.problem());
             case Finish(String gid, boolean succeeded, String result) ->
                     out.number(FINISH).text(gid).number(succeeded ? 1 : 0).text(result);
-            case Fire() -> out.number(FIRE);
-            case Operate(String gid, Operation operation) ->
+            case FireTimers() -> out.number(FIRE_TIMERS);
+            case Operate(String gid, OperatorRequest request) ->
                     out.number(OPERATE)
                             .text(gid)
-                            .number(operation.what().number())
-                            .text(operation.branch())
-                            .text(operation.user())
-                            .text(operation.reason());
-            case Forget(int keep, long beforeMs) ->
-                    out.number(FORGET).number(keep).number(beforeMs);
+                            .number(request.action().number())
+                            .text(request.branch())
+                            .text(request.user())
+                            .text(request.reason());
+            case Purge(int maxRetained, long beforeMs) ->
+                    out.number(PURGE).number(maxRetained).number(beforeMs);
         }
         return out.finish();
     }
 
     /// @throws io.mainstay.kernel.group.NewerFormatException if a later release wrote it
-    public static TransactionCommand decode(int level, ByteBuffer bytes) {
+    public static GlobalTransactionCommand decode(int level, ByteBuffer bytes) {
         FormatLevel.requireSupported(level);
         TransactionReader in = new TransactionReader(bytes);
         int kind = (int) in.number();
@@ -140,24 +140,24 @@ public final class TransactionCommandCodec {
             case ADD_BRANCH -> new AddBranch(in.text(), in.branch());
             case UPDATE_BRANCH -> new UpdateBranch(in.text(), in.text(), in.text());
             case REPORT_SAGA ->
-                    new ReportSaga(in.text(), in.one(Status.class, Status::number), in.text());
-            case ANSWERED ->
-                    new Answered(
+                    new ReportSaga(in.text(), in.enumValue(TransactionStatus.class, TransactionStatus::number), in.text());
+            case RECORD_RESULT ->
+                    new RecordResult(
                             in.number(),
                             (int) in.number(),
                             (int) in.number(),
-                            new CallResult(in.one(Answer.class, Answer::number), in.text()));
+                            new CallResult(in.enumValue(Kind.class, Kind::number), in.text()));
             case FINISH -> new Finish(in.text(), in.number() == 1, in.text());
-            case FIRE -> new Fire();
+            case FIRE_TIMERS -> new FireTimers();
             case OPERATE ->
                     new Operate(
                             in.text(),
-                            new Operation(
-                                    in.one(What.class, What::number),
+                            new OperatorRequest(
+                                    in.enumValue(OperatorAction.class, OperatorAction::number),
                                     in.text(),
                                     in.text(),
                                     in.text()));
-            case FORGET -> new Forget((int) in.number(), in.number());
+            case PURGE -> new Purge((int) in.number(), in.number());
             default -> throw new Check.InvariantViolation("no transaction command is a " + kind);
         };
     }

@@ -2,11 +2,11 @@ package io.mainstay.transactions.command;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
-import io.mainstay.transactions.api.Branch;
-import io.mainstay.transactions.api.Draft;
-import io.mainstay.transactions.api.Leg;
-import io.mainstay.transactions.api.Mode;
-import io.mainstay.transactions.api.Terms;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionPolicy;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ public final class TransactionReader extends FieldReader {
     }
 
     /// One of an enum's values, by its number on disk.
-    public <E extends Enum<E>> E one(Class<E> type, ToIntFunction<E> numberOf) {
+    public <E extends Enum<E>> E enumValue(Class<E> type, ToIntFunction<E> numberOf) {
         long number = number();
         for (E value : type.getEnumConstants()) {
             if (numberOf.applyAsInt(value) == number) {
@@ -33,37 +33,37 @@ public final class TransactionReader extends FieldReader {
         throw new Check.InvariantViolation("no %s has the number %d".formatted(type, number));
     }
 
-    public Mode mode() {
-        return one(Mode.class, Mode::number);
+    public TransactionMode mode() {
+        return enumValue(TransactionMode.class, TransactionMode::number);
     }
 
-    public Terms terms() {
+    public TransactionPolicy policy() {
         long timeoutMs = number();
         long requestMs = number();
         long retryMs = number();
-        long longestRetryMs = number();
-        long giveUpMs = number();
+        long maxRetryMs = number();
+        long parkAfterMs = number();
         int retryLimit = (int) number();
         long delayMs = number();
         SortedMap<String, String> headers = new TreeMap<>();
-        for (int left = count(2); left > 0; left--) {
+        for (int remaining = count(2); remaining > 0; remaining--) {
             headers.put(text(), text());
         }
-        return new Terms(
+        return new TransactionPolicy(
                 timeoutMs,
                 requestMs,
                 retryMs,
-                longestRetryMs,
-                giveUpMs,
+                maxRetryMs,
+                parkAfterMs,
                 retryLimit,
                 delayMs,
                 headers);
     }
 
-    public Leg leg() {
-        return new Leg(
+    public BranchLeg leg() {
+        return new BranchLeg(
                 text(),
-                one(Leg.State.class, Leg.State::number),
+                enumValue(BranchLeg.State.class, BranchLeg.State::number),
                 (int) number(),
                 number(),
                 number(),
@@ -71,25 +71,25 @@ public final class TransactionReader extends FieldReader {
                 text());
     }
 
-    public Branch branch() {
+    public TransactionBranch branch() {
         String id = text();
         String payload = text();
-        List<Integer> after = new ArrayList<>();
-        for (int left = count(1); left > 0; left--) {
-            after.add((int) number());
+        List<Integer> predecessors = new ArrayList<>();
+        for (int remaining = count(1); remaining > 0; remaining--) {
+            predecessors.add((int) number());
         }
-        return new Branch(id, payload, after, leg(), leg());
+        return new TransactionBranch(id, payload, predecessors, leg(), leg());
     }
 
-    public List<Branch> branches() {
-        List<Branch> branches = new ArrayList<>();
-        for (int left = count(10); left > 0; left--) {
+    public List<TransactionBranch> branches() {
+        List<TransactionBranch> branches = new ArrayList<>();
+        for (int remaining = count(10); remaining > 0; remaining--) {
             branches.add(branch());
         }
         return branches;
     }
 
-    Draft draft() {
-        return new Draft(text(), mode(), terms(), text(), text(), text(), branches());
+    TransactionDraft draft() {
+        return new TransactionDraft(text(), mode(), policy(), text(), text(), text(), branches());
     }
 }

@@ -1,10 +1,10 @@
 package io.mainstay.transactions.command;
 
 import io.mainstay.common.FieldWriter;
-import io.mainstay.transactions.api.Branch;
-import io.mainstay.transactions.api.Draft;
-import io.mainstay.transactions.api.Leg;
-import io.mainstay.transactions.api.Terms;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionPolicy;
 
 import java.util.List;
 
@@ -15,46 +15,46 @@ public final class TransactionWriter extends FieldWriter {
         super(expectedBytes);
     }
 
-    public TransactionWriter terms(Terms terms) {
-        number(terms.timeoutMs())
-                .number(terms.requestMs())
-                .number(terms.retryMs())
-                .number(terms.longestRetryMs())
-                .number(terms.giveUpMs())
-                .number(terms.retryLimit())
-                .number(terms.delayMs())
-                .number(terms.headers().size());
-        terms.headers().forEach((name, value) -> text(name).text(value));
+    public TransactionWriter policy(TransactionPolicy policy) {
+        number(policy.timeoutMs())
+                .number(policy.requestMs())
+                .number(policy.retryMs())
+                .number(policy.maxRetryMs())
+                .number(policy.parkAfterMs())
+                .number(policy.retryLimit())
+                .number(policy.delayMs())
+                .number(policy.headers().size());
+        policy.headers().forEach((name, value) -> text(name).text(value));
         return this;
     }
 
-    public TransactionWriter leg(Leg leg) {
+    public TransactionWriter leg(BranchLeg leg) {
         text(leg.target())
                 .number(leg.state().number())
-                .number(leg.tries())
-                .number(leg.pauseMs())
-                .number(leg.sinceMs())
+                .number(leg.attempts())
+                .number(leg.backoffMs())
+                .number(leg.firstAttemptMs())
                 .number(leg.atMs())
                 .text(leg.problem());
         return this;
     }
 
-    public TransactionWriter branch(Branch branch) {
-        text(branch.id()).text(branch.payload()).number(branch.after().size());
-        branch.after().forEach(this::number);
+    public TransactionWriter branch(TransactionBranch branch) {
+        text(branch.id()).text(branch.payload()).number(branch.predecessors().size());
+        branch.predecessors().forEach(this::number);
         return leg(branch.forward()).leg(branch.backward());
     }
 
-    public TransactionWriter branches(List<Branch> branches) {
+    public TransactionWriter branches(List<TransactionBranch> branches) {
         number(branches.size());
         branches.forEach(this::branch);
         return this;
     }
 
-    TransactionWriter draft(Draft draft) {
+    TransactionWriter draft(TransactionDraft draft) {
         text(draft.gid()).number(draft.mode().number());
-        terms(draft.terms());
-        text(draft.check()).text(draft.note()).text(draft.user());
+        policy(draft.policy());
+        text(draft.checkTarget()).text(draft.note()).text(draft.user());
         return branches(draft.branches());
     }
 }

@@ -9,16 +9,16 @@ import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.transactions.api.Branch;
-import io.mainstay.transactions.api.Draft;
-import io.mainstay.transactions.api.Job;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.ScheduledJob;
 import io.mainstay.transactions.api.JobOutcome;
-import io.mainstay.transactions.api.Jobs;
-import io.mainstay.transactions.api.Leg;
-import io.mainstay.transactions.api.Mode;
+import io.mainstay.transactions.api.JobScheduler;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.job.command.JobCommand;
-import io.mainstay.transactions.job.state.JobMachine;
+import io.mainstay.transactions.job.command.ScheduledJobCommand;
+import io.mainstay.transactions.job.state.ScheduledJobMachine;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// [Jobs] over the machine that keeps them. Whoever leads its raft group submits what is due as transactions, and then tells the log.
-final class JobService implements Jobs {
+final class JobService implements JobScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobService.class);
     private static final int GROUP = GroupKind.QUEUES.id(1);
@@ -40,8 +40,8 @@ final class JobService implements Jobs {
     private static final FailureReplyFactory<JobOutcome> UNANSWERED =
             new FailureReplyFactory<>() {
                 @Override
-                public JobOutcome rejected(ProposalOutcome.Rejected refused) {
-                    return new JobOutcome.Refused(true, refused.message());
+                public JobOutcome rejected(ProposalOutcome.Rejected rejected) {
+                    return new JobOutcome.Rejected(true, rejected.message());
                 }
 
                 @Override
@@ -51,7 +51,7 @@ final class JobService implements Jobs {
             };
 
     private final TransactionService transactions;
-    private final JobMachine machine = new JobMachine();
+    private final ScheduledJobMachine machine = new ScheduledJobMachine();
     private volatile @Nullable RaftGroup group;
     private volatile @Nullable CommandBatcher<JobOutcome> commands;
 
@@ -59,8 +59,8 @@ final class JobService implements Jobs {
         this.transactions = transactions;
     }
 
-    List<StateMachine<?, ?>> machines(GroupInfo of) {
-        return of.id() == GROUP ? List.of(machine) : List.of();
+    List<StateMachine<?, ?>> machines(GroupInfo info) {
+        return info.id() == GROUP ? List.of(machine) : List.of();
     }
 
     void start(RaftGroups groups) {
@@ -74,71 +74,71 @@ final class JobService implements Jobs {
     }
 
     @Override
-    public List<Job> all() {
+    public List<ScheduledJob> all() {
         return machine.all();
     }
 
     @Override
-    public void put(Job wish, Consumer<JobOutcome> done) {
-        RaftGroup its = group;
-        if (its == null) {
-            done.accept(new JobOutcome.Refused(true, "this node has no jobs"));
+    public void put(ScheduledJob job, Consumer<JobOutcome> done) {
+        RaftGroup current = group;
+        if (current == null) {
+            done.accept(new JobOutcome.Rejected(true, "this node has no jobs"));
             return;
         }
-        if (!NAME.matcher(wish.name()).matches()) {
+        if (!NAME.matcher(job.name()).matches()) {
             done.accept(
-                    new JobOutcome.Refused(
+                    new JobOutcome.Rejected(
                             false, "a job's name has 1 to 80 of A to Z, a to z, 0 to 9, . _ -"));
             return;
         }
-        if (wish.payload().length() > MOST_PAYLOAD_CHARS) {
+        if (job.payload().length() > MAX_PAYLOAD_CHARS) {
             done.accept(
-                    new JobOutcome.Refused(
+                    new JobOutcome.Rejected(
                             false,
-                            "a job sends at most %d characters".formatted(MOST_PAYLOAD_CHARS)));
+                            "a job sends at most %d characters".formatted(MAX_PAYLOAD_CHARS)));
             return;
         }
         long next;
         try {
-            next = Schedule.of(wish.schedule(), wish.zone()).next(its.timeMs());
+            next = JobSchedule.parse(job.schedule(), job.zone()).next(current.timeMs());
         } catch (IllegalArgumentException e) {
-            done.accept(new JobOutcome.Refused(false, String.valueOf(e.getMessage())));
+            done.accept(new JobOutcome.Rejected(false, String.valueOf(e.getMessage())));
             return;
         }
-        if (next == Job.NEVER) {
-            done.accept(new JobOutcome.Refused(false, "that time has passed"));
+        if (next == ScheduledJob.NEVER) {
+            done.accept(new JobOutcome.Rejected(false, "that time has passed"));
             return;
         }
-        Optional<String> objection = transactions.objection(draft(wish, "job"));
-        if (objection.isPresent() || wish.target().isEmpty()) {
+        Optional<String> problem = transactions.validate(draft(job, "job"));
+        if (problem.isPresent() || job.target().isEmpty()) {
             done.accept(
-                    new JobOutcome.Refused(
-                            false, objection.orElse("a job needs an address that it calls")));
+                    new JobOutcome.Rejected(
+                            false, problem.orElse("a job needs an address that it calls")));
             return;
         }
-        submit(new JobCommand.Put(wish.fired(0, "", next)), false, done);
+        submit(new ScheduledJobCommand.Put(job.withLastRun(0, "", next)), false, done);
     }
 
     @Override
     public void remove(String name, Consumer<JobOutcome> done) {
-        submit(new JobCommand.Remove(name), true, done);
+        submit(new ScheduledJobCommand.Remove(name), true, done);
     }
 
-    private void submit(JobCommand command, boolean freeing, Consumer<JobOutcome> done) {
-        CommandBatcher<JobOutcome> way = commands;
-        if (way == null) {
-            done.accept(new JobOutcome.Refused(true, "jobs are not served yet"));
+    private void submit(ScheduledJobCommand command, boolean freesSpace, Consumer<JobOutcome> done) {
+        CommandBatcher<JobOutcome> batcher = commands;
+        if (batcher == null) {
+            done.accept(new JobOutcome.Rejected(true, "jobs are not served yet"));
         } else {
-            way.submit(JobCommand.LEVEL, JobCommand.encode(command), freeing, done);
+            batcher.submit(ScheduledJobCommand.LEVEL, ScheduledJobCommand.encode(command), freesSpace, done);
         }
     }
 
-    private Draft draft(Job job, String gid) {
-        Branch call = new Branch("01", job.payload(), List.of(), Leg.to(job.target()), Leg.to(""));
-        return new Draft(
+    private TransactionDraft draft(ScheduledJob job, String gid) {
+        TransactionBranch call = new TransactionBranch("01", job.payload(), List.of(), BranchLeg.to(job.target()), BranchLeg.to(""));
+        return new TransactionDraft(
                 gid,
-                Mode.MESSAGE,
-                transactions.usualTerms().withoutTimeout(),
+                TransactionMode.MESSAGE,
+                transactions.defaultPolicy().withoutTimeout(),
                 "",
                 "job " + job.name(),
                 job.user(),
@@ -147,14 +147,14 @@ final class JobService implements Jobs {
 
     /// Each second.
     void tick() {
-        RaftGroup its = group;
-        if (its == null
-                || its.status().role() != RaftGroup.Role.LEADER
+        RaftGroup current = group;
+        if (current == null
+                || current.status().role() != RaftGroup.Role.LEADER
                 || transactions.isPaused()) {
             return;
         }
-        long nowMs = its.timeMs();
-        for (Job job : machine.all()) {
+        long nowMs = current.timeMs();
+        for (ScheduledJob job : machine.all()) {
             if (job.nextMs() <= nowMs) {
                 fire(job, nowMs);
             }
@@ -162,19 +162,19 @@ final class JobService implements Jobs {
     }
 
     /// Submitted twice it is the same transaction. Times that passed while no node was there count as one.
-    private void fire(Job job, long nowMs) {
+    private void fire(ScheduledJob job, long nowMs) {
         String gid = "job-%s-%d".formatted(job.name(), job.nextMs());
         transactions.submit(
                 draft(job, gid),
                 outcome -> {
-                    if (outcome instanceof TransactionOutcome.Refused refused) {
-                        LOG.warn("job {} cannot begin now: {}", job.name(), refused.why());
+                    if (outcome instanceof TransactionOutcome.Rejected rejected) {
+                        LOG.warn("job {} cannot begin now: {}", job.name(), rejected.message());
                     } else if (!(outcome instanceof TransactionOutcome.Unknown)) {
-                        long next = Schedule.of(job.schedule(), job.zone()).next(nowMs);
+                        long next = JobSchedule.parse(job.schedule(), job.zone()).next(nowMs);
                         submit(
-                                new JobCommand.Fired(job.name(), job.nextMs(), gid, next),
+                                new ScheduledJobCommand.Fired(job.name(), job.nextMs(), gid, next),
                                 true,
-                                told -> {});
+                                ignored -> {});
                     }
                 });
     }

@@ -2,7 +2,7 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
-import io.mainstay.transactions.api.Terms;
+import io.mainstay.transactions.api.TransactionPolicy;
 
 import java.util.List;
 import java.util.TreeMap;
@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /// @param keep ended transactions that can be looked at, of all raft groups
 /// @param keepMs none is kept for longer
 /// @param openBytes of open transactions; more are refused
-public record TransactionConfig(Terms usual, int keep, long keepMs, long openBytes) {
+public record TransactionConfig(TransactionPolicy defaultPolicy, int maxRetained, long retentionMs, long maxOpenBytes) {
 
     static final String PAUSE_OUTGOING_CALLS = "transactions.pause-outgoing-calls";
 
@@ -76,7 +76,7 @@ public record TransactionConfig(Terms usual, int keep, long keepMs, long openByt
 
     static TransactionConfig of(SettingValues values) {
         return new TransactionConfig(
-                new Terms(
+                new TransactionPolicy(
                         values.number("transactions.timeout-ms"),
                         values.number("transactions.request-timeout-ms"),
                         values.number("transactions.retry-ms"),

@@ -12,8 +12,8 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.platform.Threads;
 import io.mainstay.transactions.api.RowLocks;
-import io.mainstay.transactions.api.Transactions;
-import io.mainstay.transactions.api.Transactions.Totals;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.Stats;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +29,8 @@ public final class TransactionDomain implements Domain {
 
     private final DomainContext context;
     private final TransactionService transactions;
-    private final LockService locks;
-    private Threads.@Nullable Handle tidying;
+    private final RowLockService locks;
+    private Threads.@Nullable Handle maintenance;
 
     private TransactionDomain(DomainContext context) {
         this.context = context;
@@ -43,7 +43,7 @@ public final class TransactionDomain implements Domain {
         if (context.settings().isOn(TransactionConfig.PAUSE_OUTGOING_CALLS)) {
             transactions.pauseOutgoingCalls();
         }
-        this.locks = new LockService(transactions, () -> context.placement().placement().queues());
+        this.locks = new RowLockService(transactions, () -> context.placement().placement().queues());
     }
 
     public static DomainFactory factory() {
@@ -72,7 +72,7 @@ public final class TransactionDomain implements Domain {
         }
         List<StateMachine<?, ?>> machines = new ArrayList<>(transactions.jobs().machines(group));
         machines.addAll(transactions.topics().machines(group));
-        machines.addAll(transactions.findings().machines(group));
+        machines.addAll(transactions.discrepancyStore().machines(group));
         machines.add(transactions.machineFor(group));
         machines.add(locks.machineFor(group));
         return machines;
@@ -81,38 +81,38 @@ public final class TransactionDomain implements Domain {
     @Override
     public void start(RaftGroups groups) {
         transactions.start(groups);
-        context.services().register(Transactions.class, transactions);
+        context.services().register(GlobalTransactionCoordinator.class, transactions);
         locks.start(groups);
         context.services().register(RowLocks.class, locks);
         transactions.jobs().start(groups);
         transactions.topics().start(groups);
-        transactions.findings().start(groups);
+        transactions.discrepancyStore().start(groups);
     }
 
     @Override
     public void onListening() {
-        transactions.opened();
-        tidying =
+        transactions.onHeadsReady();
+        maintenance =
                 context.platform()
                         .threads()
                         .every(
                                 "mainstay-transactions",
                                 Duration.ofSeconds(1),
                                 () -> {
-                                    locks.tidy();
+                                    locks.releaseStaleLocks();
                                     transactions.jobs().tick();
                                 });
     }
 
     @Override
     public void registerMetrics(MetricRegistry meters) {
-        gauge(meters, "open", "Global transactions that have not ended.", Totals::open);
-        gauge(meters, "held.up", "Open ones with a call that had no result.", Totals::heldUp);
-        gauge(meters, "parked", "Open ones that wait for an operator.", Totals::parked);
+        gauge(meters, "open", "Global transactions that have not ended.", Stats::open);
+        gauge(meters, "held.up", "Open ones with a call that had no result.", Stats::stalled);
+        gauge(meters, "parked", "Open ones that wait for an operator.", Stats::parked);
         meters.gauge(
                 Metric.of("mainstay.transactions.oldest", "Age of the oldest open one.")
                         .withUnit("seconds"),
-                () -> transactions.totals().oldestMs() / 1e3);
+                () -> transactions.stats().oldestMs() / 1e3);
         meters.gauge(
                 Metric.of(
                         "mainstay.transactions.differences",
@@ -120,15 +120,15 @@ public final class TransactionDomain implements Domain {
                 () -> transactions.discrepancies().size());
         meters.gauge(
                 Metric.of("mainstay.transactions.rows", "Rows that global transactions hold."),
-                locks::held);
+                locks::lockedRowCount);
         for (String end : List.of("succeeded", "failed")) {
             meters.counter(
                     Metric.of("mainstay.transactions.ended", "Global transactions that ended.")
                             .withLabel("end", end),
                     () ->
                             end.equals("failed")
-                                    ? transactions.totals().failed()
-                                    : transactions.totals().succeeded());
+                                    ? transactions.stats().failed()
+                                    : transactions.stats().succeeded());
         }
         for (String result : List.of("answered", "none")) {
             meters.counter(
@@ -136,35 +136,35 @@ public final class TransactionDomain implements Domain {
                             .withLabel("result", result),
                     () ->
                             result.equals("none")
-                                    ? transactions.totals().unanswered()
-                                    : transactions.totals().calls());
+                                    ? transactions.stats().callsWithoutResult()
+                                    : transactions.stats().callsWithResult());
         }
     }
 
     private void gauge(
-            MetricRegistry meters, String name, String description, ToLongFunction<Totals> value) {
+            MetricRegistry meters, String name, String description, ToLongFunction<Stats> value) {
         meters.gauge(
                 Metric.of("mainstay.transactions." + name, description),
-                () -> value.applyAsLong(transactions.totals()));
+                () -> value.applyAsLong(transactions.stats()));
     }
 
     @Override
     public Map<String, Object> overview() {
-        Totals now = transactions.totals();
+        Stats stats = transactions.stats();
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("open", now.open());
-        fields.put("heldUp", now.heldUp());
-        fields.put("parked", now.parked());
-        fields.put("oldestMs", now.oldestMs());
-        fields.put("succeeded", now.succeeded());
-        fields.put("failed", now.failed());
+        fields.put("open", stats.open());
+        fields.put("heldUp", stats.stalled());
+        fields.put("parked", stats.parked());
+        fields.put("oldestMs", stats.oldestMs());
+        fields.put("succeeded", stats.succeeded());
+        fields.put("failed", stats.failed());
         return fields;
     }
 
     @Override
     public void close() {
-        if (tidying != null) {
-            tidying.close();
+        if (maintenance != null) {
+            maintenance.close();
         }
         transactions.close();
     }

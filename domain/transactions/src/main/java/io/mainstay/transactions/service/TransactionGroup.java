@@ -9,13 +9,13 @@ import io.mainstay.kernel.timer.TimerTrigger;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Reason;
-import io.mainstay.transactions.api.TransactionOutcome.Refused;
+import io.mainstay.transactions.api.TransactionOutcome.Rejected;
 import io.mainstay.transactions.api.TransactionOutcome.Unknown;
-import io.mainstay.transactions.command.TransactionCommand;
-import io.mainstay.transactions.command.TransactionCommand.Forget;
+import io.mainstay.transactions.command.GlobalTransactionCommand;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
 import io.mainstay.transactions.command.TransactionCommandCodec;
 import io.mainstay.transactions.state.TransactionMachine;
-import io.mainstay.transactions.view.TransactionView;
+import io.mainstay.transactions.view.GlobalTransactionView;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +33,8 @@ final class TransactionGroup {
     private static final CommandBatcher.FailureReplyFactory<TransactionOutcome> UNANSWERED =
             new CommandBatcher.FailureReplyFactory<>() {
                 @Override
-                public TransactionOutcome rejected(ProposalOutcome.Rejected refused) {
-                    return new Refused(Reason.UNAVAILABLE, refused.message());
+                public TransactionOutcome rejected(ProposalOutcome.Rejected rejected) {
+                    return new Rejected(Reason.UNAVAILABLE, rejected.message());
                 }
 
                 @Override
@@ -43,56 +43,56 @@ final class TransactionGroup {
                 }
             };
 
-    private final TransactionView view = new TransactionView();
-    private final BranchCalls calls;
+    private final GlobalTransactionView view = new GlobalTransactionView();
+    private final InFlightBranchCalls calls;
     private final TransactionMachine machine;
     private @Nullable RaftGroup group;
-    private volatile @Nullable Ways ways;
+    private volatile @Nullable Proposers proposers;
 
     /// Commands that add, and those that bring something to its end. They go apart, because a proposal has those of one kind only.
-    private record Ways(
+    private record Proposers(
             CommandBatcher<TransactionOutcome> adding,
             CommandBatcher<TransactionOutcome> ending,
             TimerTrigger due) {}
 
-    TransactionGroup(Callers callers) {
-        calls = new BranchCalls(callers::call, (command, done) -> submit(command, true, done));
-        machine = new TransactionMachine(view, calls::make);
-        calls.of(machine);
+    TransactionGroup(BranchCallerRegistry callers) {
+        calls = new InFlightBranchCalls(callers::call, (command, done) -> submit(command, true, done));
+        machine = new TransactionMachine(view, calls::dispatch);
+        calls.attach(machine);
     }
 
     TransactionMachine machine() {
         return machine;
     }
 
-    TransactionView view() {
+    GlobalTransactionView view() {
         return view;
     }
 
-    BranchCalls calls() {
+    InFlightBranchCalls calls() {
         return calls;
     }
 
-    void start(RaftGroup itsGroup, Clock clock) {
-        group = itsGroup;
-        ways =
-                new Ways(
-                        batcher(itsGroup),
-                        batcher(itsGroup),
+    void start(RaftGroup raftGroup, Clock clock) {
+        group = raftGroup;
+        proposers =
+                new Proposers(
+                        batcher(raftGroup),
+                        batcher(raftGroup),
                         new TimerTrigger(
-                                itsGroup,
+                                raftGroup,
                                 clock,
                                 Duration.ZERO,
                                 machine::nextDueMs,
                                 fired ->
                                         submit(
-                                                new TransactionCommand.Fire(),
+                                                new GlobalTransactionCommand.FireTimers(),
                                                 true,
                                                 _ -> fired.run())));
     }
 
     /// Whoever calls branches is there: makes the calls that are open.
-    void opened() {
+    void resumeCalls() {
         Check.present(group, "the raft group of these transactions").addListener(calls);
     }
 
@@ -101,7 +101,7 @@ final class TransactionGroup {
     }
 
     /// @param ending it brings something to its end, so it is taken when the disk is full
-    void submit(TransactionCommand command, boolean ending, Consumer<TransactionOutcome> done) {
+    void submit(GlobalTransactionCommand command, boolean ending, Consumer<TransactionOutcome> done) {
         submit(
                 TransactionCommandCodec.level(command),
                 TransactionCommandCodec.encode(command),
@@ -110,40 +110,40 @@ final class TransactionGroup {
     }
 
     void submit(int level, ByteBuffer command, boolean ending, Consumer<TransactionOutcome> done) {
-        Ways now = ways;
-        if (now == null) {
+        Proposers current = proposers;
+        if (current == null) {
             done.accept(
-                    new Refused(Reason.UNAVAILABLE, "transactions are not served yet; try again"));
+                    new Rejected(Reason.UNAVAILABLE, "transactions are not served yet; try again"));
         } else {
-            (ending ? now.ending() : now.adding()).submit(level, command, ending, done);
+            (ending ? current.ending() : current.adding()).submit(level, command, ending, done);
         }
     }
 
-    boolean isLed() {
-        RaftGroup itsGroup = group;
-        return itsGroup != null && itsGroup.status().role() == RaftGroup.Role.LEADER;
+    boolean isLeader() {
+        RaftGroup raftGroup = group;
+        return raftGroup != null && raftGroup.status().role() == RaftGroup.Role.LEADER;
     }
 
     /// See [io.mainstay.transactions.api.Transactions#changesInTurns].
-    void changesInTurns(Executor endOfTurn) {
-        RaftGroup itsGroup = group;
-        if (itsGroup != null) {
-            itsGroup.enableInlineCommit(endOfTurn);
+    void enableEventLoopBatching(Executor endOfIteration) {
+        RaftGroup raftGroup = group;
+        if (raftGroup != null) {
+            raftGroup.enableInlineCommit(endOfIteration);
         }
     }
 
     /// Calls `ready` when the view shows everything that was acknowledged before, on whichever node.
-    void read(Runnable ready, Consumer<TransactionOutcome> refused) {
-        RaftGroup itsGroup = group;
-        if (itsGroup == null) {
-            refused.accept(
-                    new Refused(Reason.UNAVAILABLE, "transactions are not served yet; try again"));
+    void read(Runnable ready, Consumer<TransactionOutcome> rejected) {
+        RaftGroup raftGroup = group;
+        if (raftGroup == null) {
+            rejected.accept(
+                    new Rejected(Reason.UNAVAILABLE, "transactions are not served yet; try again"));
         } else {
-            itsGroup.awaitReadable(
+            raftGroup.awaitReadable(
                     ready,
                     _ ->
-                            refused.accept(
-                                    new Refused(
+                            rejected.accept(
+                                    new Rejected(
                                             Reason.UNAVAILABLE,
                                             "no majority says what is there; try again")));
         }
@@ -151,28 +151,28 @@ final class TransactionGroup {
 
     /// Every 100 ms.
     void tick() {
-        Ways now = ways;
-        if (now != null) {
-            now.due().tick();
+        Proposers current = proposers;
+        if (current != null) {
+            current.due().tick();
             calls.tick();
         }
     }
 
     /// Transactions that have ended and are not forgotten.
-    int kept() {
-        return machine.kept();
+    int retainedCount() {
+        return machine.retainedCount();
     }
 
     /// Forgets what has ended and is too much or too old.
     ///
     /// @param share of those that have ended that stays; 1: all
-    void tidy(double share, long keepMs) {
-        RaftGroup itsGroup = group;
-        if (itsGroup != null
-                && isLed()
-                && (share < 1 && kept() > 0 || machine.firstEndMs() < itsGroup.timeMs() - keepMs)) {
-            int keep = share < 1 ? (int) (kept() * share) : Integer.MAX_VALUE;
-            submit(new Forget(keep, itsGroup.timeMs() - keepMs), true, _ -> {});
+    void purgeEnded(double retainedFraction, long retentionMs) {
+        RaftGroup raftGroup = group;
+        if (raftGroup != null
+                && isLeader()
+                && (retainedFraction < 1 && retainedCount() > 0 || machine.oldestEndMs() < raftGroup.timeMs() - retentionMs)) {
+            int maxRetained = retainedFraction < 1 ? (int) (retainedCount() * retainedFraction) : Integer.MAX_VALUE;
+            submit(new Purge(maxRetained, raftGroup.timeMs() - retentionMs), true, _ -> {});
         }
     }
 }

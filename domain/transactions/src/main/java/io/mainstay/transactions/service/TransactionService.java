@@ -10,34 +10,34 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
-import io.mainstay.transactions.api.Branch;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCaller;
-import io.mainstay.transactions.api.Discrepancy;
-import io.mainstay.transactions.api.Draft;
+import io.mainstay.transactions.api.TransactionDiscrepancy;
+import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.Mode;
-import io.mainstay.transactions.api.Report;
-import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.ReconciliationReport;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.api.SubmitOptions;
-import io.mainstay.transactions.api.Terms;
+import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Done;
 import io.mainstay.transactions.api.TransactionOutcome.NotFound;
 import io.mainstay.transactions.api.TransactionOutcome.Reason;
-import io.mainstay.transactions.api.TransactionOutcome.Refused;
-import io.mainstay.transactions.api.Transactions;
-import io.mainstay.transactions.command.TransactionCommand;
-import io.mainstay.transactions.command.TransactionCommand.Abort;
-import io.mainstay.transactions.command.TransactionCommand.AddBranch;
-import io.mainstay.transactions.command.TransactionCommand.Finish;
-import io.mainstay.transactions.command.TransactionCommand.Operate;
-import io.mainstay.transactions.command.TransactionCommand.Prepare;
-import io.mainstay.transactions.command.TransactionCommand.Register;
-import io.mainstay.transactions.command.TransactionCommand.ReportSaga;
-import io.mainstay.transactions.command.TransactionCommand.Submit;
-import io.mainstay.transactions.command.TransactionCommand.SubmitWithOptions;
-import io.mainstay.transactions.command.TransactionCommand.UpdateBranch;
+import io.mainstay.transactions.api.TransactionOutcome.Rejected;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.command.GlobalTransactionCommand;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
+import io.mainstay.transactions.command.GlobalTransactionCommand.AddBranch;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Finish;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Operate;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Prepare;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
+import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
+import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
+import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
 import io.mainstay.transactions.command.TransactionCommandCodec;
 
 import org.jspecify.annotations.Nullable;
@@ -65,27 +65,27 @@ import java.util.function.Supplier;
 ///                    ▲──────────────────── their answers, which are changes ◄───────┘
 /// ```
 /// Made before the raft groups, which ask for [#machineFor]; [#start] when they run; [#opened] when heads are there.
-public final class TransactionService implements Transactions, AutoCloseable {
+public final class TransactionService implements GlobalTransactionCoordinator, AutoCloseable {
 
-    private static final Duration TICK = Duration.ofMillis(100);
-    private static final Duration TIDY = Duration.ofSeconds(1);
+    private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
+    private static final Duration PURGE_INTERVAL = Duration.ofSeconds(1);
 
     private final Platform platform;
     private final Supplier<SlotMap> slots;
     private final TransactionConfig config;
-    private final Callers callers = new Callers();
+    private final BranchCallerRegistry callers = new BranchCallerRegistry();
     private final Map<Integer, TransactionGroup> groups = new ConcurrentSkipListMap<>();
-    private final Waiting waiting;
-    private final Counts counts;
+    private final TransactionWaiters waiters;
+    private final TransactionStatsCache statsCache;
     private final List<Threads.Handle> running = new ArrayList<>();
-    private final Home home;
+    private final GroupAffinity affinity;
     private final JobService jobs = new JobService(this);
-    private final TopicService topics = new TopicService(callers);
-    private final Findings findings = new Findings();
+    private final MessageTopicService topics = new MessageTopicService(callers);
+    private final DiscrepancyStore discrepancyStore = new DiscrepancyStore();
     private final IntSupplier formatLevel;
-    private volatile @Nullable SnowflakeIds numbers;
+    private volatile @Nullable SnowflakeIds idGenerator;
     private volatile boolean paused;
-    private volatile boolean opened;
+    private volatile boolean areHeadsReady;
 
     /// @param slots which raft group a new transaction is put into
     /// @param formatLevel the level that the cluster writes
@@ -97,21 +97,21 @@ public final class TransactionService implements Transactions, AutoCloseable {
         this.formatLevel = formatLevel;
         this.platform = platform;
         this.slots = slots;
-        this.home = new Home(slots, groups);
+        this.affinity = new GroupAffinity(slots, groups);
         this.config = config;
-        this.waiting = new Waiting(platform.clock(), this::lookUp);
-        this.counts = new Counts(platform.clock(), groups.values());
+        this.waiters = new TransactionWaiters(platform.clock(), this::lookUp);
+        this.statsCache = new TransactionStatsCache(platform.clock(), groups.values());
     }
 
     /// The state machine of a group of the kind `QUEUES`.
     public StateMachine<?, ?> machineFor(GroupInfo group) {
-        return groups.computeIfAbsent(group.id(), _ -> made()).machine();
+        return groups.computeIfAbsent(group.id(), _ -> createGroup()).machine();
     }
 
-    private TransactionGroup made() {
+    private TransactionGroup createGroup() {
         TransactionGroup group = new TransactionGroup(callers);
-        group.view().onChange(counts::changed);
-        group.view().onChange(waiting::changed);
+        group.view().onChange(statsCache::onChange);
+        group.view().onChange(waiters::onChange);
         return group;
     }
 
@@ -128,59 +128,59 @@ public final class TransactionService implements Transactions, AutoCloseable {
 
     /// Begins to take changes. Call when the raft groups are started.
     public void start(RaftGroups raftGroups) {
-        numbers = new SnowflakeIds(platform.clock()::wallMs, raftGroups.nodeId());
+        idGenerator = new SnowflakeIds(platform.clock()::wallMs, raftGroups.nodeId());
         for (RaftGroup group : raftGroups.hosted(GroupKind.QUEUES)) {
-            of(group.id()).start(group, platform.clock());
+            groupById(group.id()).start(group, platform.clock());
         }
         Threads threads = platform.threads();
-        running.add(threads.every("mainstay-transactions", TICK, this::tick));
-        running.add(threads.every("mainstay-history", TIDY, this::tidy));
+        running.add(threads.every("mainstay-transactions", TICK_INTERVAL, this::tick));
+        running.add(threads.every("mainstay-history", PURGE_INTERVAL, this::purgeEnded));
     }
 
     /// Heads have said which branches they call: goes on with what was under way.
-    public void opened() {
-        groups.values().forEach(TransactionGroup::opened);
-        opened = true;
+    public void onHeadsReady() {
+        groups.values().forEach(TransactionGroup::resumeCalls);
+        areHeadsReady = true;
     }
 
     private void tick() {
-        home.move();
+        affinity.rotate();
         // Commands such as `restore` open the data without heads, and must not fire timers.
-        if (opened && !paused) {
+        if (areHeadsReady && !paused) {
             groups.values().forEach(TransactionGroup::tick);
         }
-        waiting.tick();
+        waiters.tick();
     }
 
-    private void tidy() {
-        long kept = groups.values().stream().mapToLong(TransactionGroup::kept).sum();
+    private void purgeEnded() {
+        long retained = groups.values().stream().mapToLong(TransactionGroup::retainedCount).sum();
         // A tenth more, so that it is no change for each transaction.
-        double share = kept > config.keep() * 1.1 ? config.keep() / (double) kept : 1;
-        groups.values().forEach(group -> group.tidy(share, config.keepMs()));
+        double retainedFraction = retained > config.maxRetained() * 1.1 ? config.maxRetained() / (double) retained : 1;
+        groups.values().forEach(group -> group.purgeEnded(retainedFraction, config.retentionMs()));
     }
 
-    private TransactionGroup of(int group) {
+    private TransactionGroup groupById(int group) {
         return Check.present(groups.get(group), "no transactions in %d", group);
     }
 
     @Override
     public String newGid() {
-        return newGid(() -> Gids.next(platform.clock().wallMs()));
+        return newGid(() -> GidGenerator.next(platform.clock().wallMs()));
     }
 
     @Override
-    public String newGid(Supplier<String> names) {
-        return home.name(names);
+    public String newGid(Supplier<String> candidates) {
+        return affinity.pickGid(candidates);
     }
 
     @Override
     public String newGid(String prefix, long first) {
-        return home.name(prefix, first);
+        return affinity.pickGid(prefix, first);
     }
 
     @Override
     public long newNumbers(int count) {
-        return Check.present(numbers, "the id generator of a started node").next(count);
+        return Check.present(idGenerator, "the id generator of a started node").next(count);
     }
 
     @Override
@@ -189,41 +189,41 @@ public final class TransactionService implements Transactions, AutoCloseable {
     }
 
     @Override
-    public void changesInTurns(Executor endOfTurn) {
-        groups.values().stream().findFirst().ifPresent(group -> group.changesInTurns(endOfTurn));
+    public void enableEventLoopBatching(Executor endOfIteration) {
+        groups.values().stream().findFirst().ifPresent(group -> group.enableEventLoopBatching(endOfIteration));
     }
 
     @Override
-    public Terms usualTerms() {
-        return config.usual();
+    public TransactionPolicy defaultPolicy() {
+        return config.defaultPolicy();
     }
 
     @Override
-    public void serve(String scheme, BranchCaller caller) {
-        callers.put(scheme, caller);
+    public void registerCaller(String scheme, BranchCaller caller) {
+        callers.register(scheme, caller);
     }
 
     @Override
-    public void prepare(Draft draft, Consumer<TransactionOutcome> done) {
+    public void prepare(TransactionDraft draft, Consumer<TransactionOutcome> done) {
         prepare(groupOf(draft.gid()), draft, done);
     }
 
     @Override
-    public void prepareNew(Draft draft, Consumer<TransactionOutcome> done) {
-        prepare(usualGroup(draft.gid()), draft, done);
+    public void prepareNew(TransactionDraft draft, Consumer<TransactionOutcome> done) {
+        prepare(slotGroup(draft.gid()), draft, done);
     }
 
-    private void prepare(TransactionGroup group, Draft draft, Consumer<TransactionOutcome> done) {
-        resolve(draft, whole -> begin(group, whole, new Prepare(whole), false, done), done);
+    private void prepare(TransactionGroup group, TransactionDraft draft, Consumer<TransactionOutcome> done) {
+        resolve(draft, expanded -> begin(group, expanded, new Prepare(expanded), false, done), done);
     }
 
     @Override
-    public void submit(Draft draft, SubmitOptions options, Consumer<TransactionOutcome> done) {
+    public void submit(TransactionDraft draft, SubmitOptions options, Consumer<TransactionOutcome> done) {
         // A saga is never prepared.
-        if (draft.mode() == Mode.SAGA || !options.setsAnyOf(draft.terms())) {
+        if (draft.mode() == TransactionMode.SAGA || !options.setsAnyOf(draft.policy())) {
             submit(draft, Submit::new, done);
         } else if (isFinalized()) {
-            submit(draft, whole -> new SubmitWithOptions(whole, options), done);
+            submit(draft, expanded -> new SubmitWithOptions(expanded, options), done);
         } else {
             read(draft.gid(), found -> submitAtLevel4(draft, options, found, done));
         }
@@ -231,17 +231,17 @@ public final class TransactionService implements Transactions, AutoCloseable {
 
     /// Rejects options that [Submit] would ignore.
     private void submitAtLevel4(
-            Draft draft,
+            TransactionDraft draft,
             SubmitOptions options,
             TransactionOutcome found,
             Consumer<TransactionOutcome> done) {
-        if (found instanceof Refused) {
+        if (found instanceof Rejected) {
             done.accept(found);
-        } else if (found instanceof Done(var now)
-                && now.status() == Status.PREPARED
-                && !options.merge(now.terms(), draft.terms(), 0).equals(now.terms())) {
+        } else if (found instanceof Done(var current)
+                && current.status() == TransactionStatus.PREPARED
+                && !options.merge(current.policy(), draft.policy(), 0).equals(current.policy())) {
             done.accept(
-                    new Refused(
+                    new Rejected(
                             Reason.INVALID,
                             "A delay, headers, request timeout or retry interval that differ from those of the prepare need format level 5: upgrade all nodes, then run 'mainstay cluster finalize'. The transaction stays prepared."));
         } else {
@@ -250,56 +250,56 @@ public final class TransactionService implements Transactions, AutoCloseable {
     }
 
     private void submit(
-            Draft draft,
-            Function<Draft, TransactionCommand> command,
+            TransactionDraft draft,
+            Function<TransactionDraft, GlobalTransactionCommand> command,
             Consumer<TransactionOutcome> done) {
-        boolean ending = draft.mode().isRegistered();
+        boolean ending = draft.mode().hasRegisteredBranches();
         resolve(
                 draft,
-                whole -> begin(groupOf(whole.gid()), whole, command.apply(whole), ending, done),
+                expanded -> begin(groupOf(expanded.gid()), expanded, command.apply(expanded), ending, done),
                 done);
     }
 
     /// A message that is there already has its subscribers, whatever became of the topic since.
     private void resolve(
-            Draft draft, Consumer<Draft> resolved, Consumer<TransactionOutcome> refused) {
-        if (!TopicService.hasTopics(draft)) {
-            resolved.accept(draft);
+            TransactionDraft draft, Consumer<TransactionDraft> onResolved, Consumer<TransactionOutcome> onRejected) {
+        if (!MessageTopicService.hasTopics(draft)) {
+            onResolved.accept(draft);
             return;
         }
         groupOf(draft.gid())
                 .read(
                         () -> {
                             if (lookUp(draft.gid()) == null) {
-                                topics.resolve(draft, resolved, refused);
+                                topics.resolve(draft, onResolved, onRejected);
                             } else {
-                                resolved.accept(draft.withBranches(List.of()));
+                                onResolved.accept(draft.withBranches(List.of()));
                             }
                         },
-                        refused);
+                        onRejected);
     }
 
     private void begin(
             TransactionGroup group,
-            Draft draft,
-            TransactionCommand command,
+            TransactionDraft draft,
+            GlobalTransactionCommand command,
             boolean ending,
             Consumer<TransactionOutcome> done) {
-        Optional<String> objection = Drafts.objection(draft, callers);
-        if (objection.isPresent()) {
-            done.accept(new Refused(Reason.INVALID, objection.get()));
-        } else if (!ending && counts.openBytes() > config.openBytes()) {
+        Optional<String> problem = TransactionValidator.validate(draft, callers);
+        if (problem.isPresent()) {
+            done.accept(new Rejected(Reason.INVALID, problem.get()));
+        } else if (!ending && statsCache.openBytes() > config.maxOpenBytes()) {
             done.accept(openBytesExceeded());
         } else {
             propose(group, command, ending, done);
         }
     }
 
-    private Refused openBytesExceeded() {
-        return new Refused(
+    private Rejected openBytesExceeded() {
+        return new Rejected(
                 Reason.LIMIT,
                 "Transactions of %,d bytes are under way; at most %,d are taken."
-                        .formatted(counts.openBytes(), config.openBytes()));
+                        .formatted(statsCache.openBytes(), config.maxOpenBytes()));
     }
 
     @Override
@@ -310,12 +310,12 @@ public final class TransactionService implements Transactions, AutoCloseable {
     @Override
     public void finish(
             String gid, boolean succeeded, String result, Consumer<TransactionOutcome> done) {
-        if (result.length() > TransactionLimits.RESULT_LENGTH) {
+        if (result.length() > TransactionLimits.MAX_RESULT_LENGTH) {
             done.accept(
-                    new Refused(
+                    new Rejected(
                             Reason.INVALID,
                             "The result of a workflow has %,d characters; at most %,d are taken."
-                                    .formatted(result.length(), TransactionLimits.RESULT_LENGTH)));
+                                    .formatted(result.length(), TransactionLimits.MAX_RESULT_LENGTH)));
         } else {
             propose(gid, new Finish(gid, succeeded, result), true, done);
         }
@@ -327,38 +327,38 @@ public final class TransactionService implements Transactions, AutoCloseable {
     }
 
     @Override
-    public TopicService topics() {
+    public MessageTopicService topics() {
         return topics;
     }
 
-    Findings findings() {
-        return findings;
+    DiscrepancyStore discrepancyStore() {
+        return discrepancyStore;
     }
 
     /// Why a transaction would be refused, whenever it came.
-    Optional<String> objection(Draft draft) {
-        return Drafts.objection(draft, callers);
+    Optional<String> validate(TransactionDraft draft) {
+        return TransactionValidator.validate(draft, callers);
     }
 
     @Override
-    public void register(String gid, Branch branch, Consumer<TransactionOutcome> done) {
-        Optional<String> objection = Drafts.objection(branch, callers);
-        if (objection.isPresent()) {
-            done.accept(new Refused(Reason.INVALID, objection.get()));
+    public void register(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done) {
+        Optional<String> problem = TransactionValidator.validate(branch, callers);
+        if (problem.isPresent()) {
+            done.accept(new Rejected(Reason.INVALID, problem.get()));
         } else {
             propose(gid, new Register(gid, branch), false, done);
         }
     }
 
     @Override
-    public void addBranch(String gid, Branch branch, Consumer<TransactionOutcome> done) {
+    public void addBranch(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done) {
         if (!isFinalized()) {
             register(gid, branch, done);
             return;
         }
-        Optional<String> objection = Drafts.objection(branch, callers);
-        if (objection.isPresent()) {
-            done.accept(new Refused(Reason.INVALID, objection.get()));
+        Optional<String> problem = TransactionValidator.validate(branch, callers);
+        if (problem.isPresent()) {
+            done.accept(new Rejected(Reason.INVALID, problem.get()));
         } else {
             proposeGrowth(gid, new AddBranch(gid, branch), done);
         }
@@ -371,8 +371,8 @@ public final class TransactionService implements Transactions, AutoCloseable {
     }
 
     private void proposeGrowth(
-            String gid, TransactionCommand command, Consumer<TransactionOutcome> done) {
-        if (counts.openBytes() > config.openBytes()) {
+            String gid, GlobalTransactionCommand command, Consumer<TransactionOutcome> done) {
+        if (statsCache.openBytes() > config.maxOpenBytes()) {
             done.accept(openBytesExceeded());
         } else {
             propose(gid, command, false, done);
@@ -381,7 +381,7 @@ public final class TransactionService implements Transactions, AutoCloseable {
 
     @Override
     public void reportSaga(
-            String gid, Status status, String reason, Consumer<TransactionOutcome> done) {
+            String gid, TransactionStatus status, String reason, Consumer<TransactionOutcome> done) {
         propose(gid, new ReportSaga(gid, status, reason), true, done);
     }
 
@@ -397,69 +397,69 @@ public final class TransactionService implements Transactions, AutoCloseable {
     }
 
     @Override
-    public void operate(String gid, Operation operation, Consumer<TransactionOutcome> done) {
-        propose(gid, new Operate(gid, operation), true, done);
+    public void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done) {
+        propose(gid, new Operate(gid, request), true, done);
     }
 
     private void propose(
             String gid,
-            TransactionCommand command,
+            GlobalTransactionCommand command,
             boolean ending,
             Consumer<TransactionOutcome> done) {
-        if (TransactionLimits.isGid(gid)) {
+        if (TransactionLimits.isValidGid(gid)) {
             propose(groupOf(gid), command, ending, done);
         } else {
-            done.accept(new Refused(Reason.INVALID, Drafts.GID_RULE));
+            done.accept(new Rejected(Reason.INVALID, TransactionValidator.INVALID_GID_MESSAGE));
         }
     }
 
     private void propose(
             TransactionGroup group,
-            TransactionCommand command,
+            GlobalTransactionCommand command,
             boolean ending,
             Consumer<TransactionOutcome> done) {
         int level = TransactionCommandCodec.level(command);
         if (level >= FormatLevel.V0_3 && !isFinalized()) {
             // The raft group would reject it too, but with all other commands of its proposal.
             done.accept(
-                    new Refused(
+                    new Rejected(
                             Reason.INVALID,
                             "This needs format level 5: upgrade all nodes, then run 'mainstay cluster finalize'."));
             return;
         }
         ByteBuffer bytes = TransactionCommandCodec.encode(command);
-        if (bytes.remaining() > TransactionLimits.BYTES) {
+        if (bytes.remaining() > TransactionLimits.MAX_BYTES) {
             done.accept(
-                    new Refused(
+                    new Rejected(
                             Reason.INVALID,
                             "The transaction has %,d bytes with its payloads; at most %,d are taken."
-                                    .formatted(bytes.remaining(), TransactionLimits.BYTES)));
+                                    .formatted(bytes.remaining(), TransactionLimits.MAX_BYTES)));
             return;
         }
         group.submit(level, bytes, ending, done);
     }
 
-    private TransactionGroup usualGroup(String gid) {
-        return of(slots.get().groupOf("", gid));
+    private TransactionGroup slotGroup(String gid) {
+        return groupById(slots.get().groupOf("", gid));
     }
 
     /// A transaction stays where it is when slots move.
     private TransactionGroup groupOf(String gid) {
-        TransactionGroup usual = usualGroup(gid);
-        if (usual.view().find(gid) != null) {
-            return usual;
+        TransactionGroup bySlot = slotGroup(gid);
+        if (bySlot.view().find(gid) != null) {
+            return bySlot;
         }
         for (TransactionGroup group : groups.values()) {
             if (group.view().find(gid) != null) {
                 return group;
             }
         }
-        return usual;
+        return bySlot;
     }
 
     private @Nullable GlobalTransaction lookUp(String gid) {
-        TransactionGroup usual = groups.get(slots.get().groupOf("", gid));
-        GlobalTransaction found = usual == null ? null : usual.view().find(gid);
+        TransactionGroup bySlot = groups.get(slots.get().groupOf("", gid));
+        GlobalTransaction found = bySlot == null ? null : bySlot.view().find(gid);
         for (var others = groups.values().iterator(); found == null && others.hasNext(); ) {
             found = others.next().view().find(gid);
         }
@@ -473,7 +473,7 @@ public final class TransactionService implements Transactions, AutoCloseable {
 
     @Override
     public List<GlobalTransaction> list(
-            Predicate<GlobalTransaction> wanted, Position before, int most) {
+            Predicate<GlobalTransaction> filter, Position before, int max) {
         Comparator<GlobalTransaction> newestFirst =
                 Comparator.comparingLong(GlobalTransaction::createdMs)
                         .reversed()
@@ -482,9 +482,9 @@ public final class TransactionService implements Transactions, AutoCloseable {
         PriorityQueue<GlobalTransaction> found = new PriorityQueue<>(newestFirst.reversed());
         for (TransactionGroup group : groups.values()) {
             for (GlobalTransaction each : group.view().all()) {
-                if (before.isBefore(each) && wanted.test(each)) {
+                if (before.isBefore(each) && filter.test(each)) {
                     found.add(each);
-                    if (found.size() > most) {
+                    if (found.size() > max) {
                         found.remove();
                     }
                 }
@@ -494,32 +494,32 @@ public final class TransactionService implements Transactions, AutoCloseable {
     }
 
     @Override
-    public Totals totals() {
-        return counts.now();
+    public Stats stats() {
+        return statsCache.stats();
     }
 
     @Override
-    public void compare(Report report, Consumer<List<Discrepancy>> done) {
+    public void reconcile(ReconciliationReport report, Consumer<List<TransactionDiscrepancy>> done) {
         List<GlobalTransaction> all = new ArrayList<>();
         groups.values().forEach(group -> all.addAll(group.view().all()));
         // Those above the limit are forgotten from time to time.
-        boolean complete =
-                all.size() < config.keep() * 9L / 10 && report.lastMs() < config.keepMs() / 2;
-        List<Discrepancy> found =
-                Reconciler.compare(
+        boolean isComplete =
+                all.size() < config.maxRetained() * 9L / 10 && report.windowMs() < config.retentionMs() / 2;
+        List<TransactionDiscrepancy> found =
+                TransactionReconciler.reconcile(
                         report,
-                        new Reconciler.Log(all, this::lookUp, complete, platform.clock().wallMs()));
-        findings.keep(report.service(), found, () -> done.accept(found));
+                        new TransactionReconciler.LogView(all, this::lookUp, isComplete, platform.clock().wallMs()));
+        discrepancyStore.replace(report.service(), found, () -> done.accept(found));
     }
 
     @Override
-    public List<Discrepancy> discrepancies() {
-        return findings.open();
+    public List<TransactionDiscrepancy> discrepancies() {
+        return discrepancyStore.all();
     }
 
     @Override
-    public void await(String gid, Duration most, Consumer<Optional<GlobalTransaction>> done) {
-        waiting.add(gid, most, done);
+    public void await(String gid, Duration max, Consumer<Optional<GlobalTransaction>> done) {
+        waiters.add(gid, max, done);
     }
 
     /// Ends its threads. Calls that are under way are made again after the next start.

@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 public abstract class TableMachine<V, C, R> implements StateMachine<C, R> {
 
     private static final int SNAPSHOT_VERSION = 1;
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private final TreeMap<String, V> values = new TreeMap<>();
     private boolean changed;
@@ -52,9 +52,9 @@ public abstract class TableMachine<V, C, R> implements StateMachine<C, R> {
 
     /// Whether it was there.
     protected final boolean remove(String name) {
-        boolean was = values.remove(name) != null;
-        changed |= was;
-        return was;
+        boolean existed = values.remove(name) != null;
+        changed |= existed;
+        return existed;
     }
 
     @Override
@@ -67,10 +67,10 @@ public abstract class TableMachine<V, C, R> implements StateMachine<C, R> {
 
     @Override
     public void snapshot(SnapshotSink sink) {
-        FieldWriter out = new FieldWriter(PIECE_BYTES);
+        FieldWriter out = new FieldWriter(CHUNK_BYTES);
         for (V value : values.values()) {
             write(out, value);
-            if (out.bytesWritten() >= PIECE_BYTES) {
+            if (out.bytesWritten() >= CHUNK_BYTES) {
                 sink.write(out.take());
             }
         }

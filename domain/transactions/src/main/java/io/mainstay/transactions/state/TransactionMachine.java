@@ -6,38 +6,38 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.timer.Timer;
 import io.mainstay.kernel.timer.Timers;
-import io.mainstay.transactions.api.Branch;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCall;
-import io.mainstay.transactions.api.Draft;
+import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.GlobalTransaction.Act;
-import io.mainstay.transactions.api.Leg;
-import io.mainstay.transactions.api.Mode;
-import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.GlobalTransaction.AuditEntry;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.api.SubmitOptions;
-import io.mainstay.transactions.api.Terms;
+import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Conflict;
 import io.mainstay.transactions.api.TransactionOutcome.Done;
 import io.mainstay.transactions.api.TransactionOutcome.NotFound;
-import io.mainstay.transactions.api.Transactions.Operation;
-import io.mainstay.transactions.command.TransactionCommand;
-import io.mainstay.transactions.command.TransactionCommand.Abort;
-import io.mainstay.transactions.command.TransactionCommand.AddBranch;
-import io.mainstay.transactions.command.TransactionCommand.Answered;
-import io.mainstay.transactions.command.TransactionCommand.Finish;
-import io.mainstay.transactions.command.TransactionCommand.Fire;
-import io.mainstay.transactions.command.TransactionCommand.Forget;
-import io.mainstay.transactions.command.TransactionCommand.Operate;
-import io.mainstay.transactions.command.TransactionCommand.Prepare;
-import io.mainstay.transactions.command.TransactionCommand.Register;
-import io.mainstay.transactions.command.TransactionCommand.ReportSaga;
-import io.mainstay.transactions.command.TransactionCommand.Submit;
-import io.mainstay.transactions.command.TransactionCommand.SubmitWithOptions;
-import io.mainstay.transactions.command.TransactionCommand.UpdateBranch;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.command.GlobalTransactionCommand;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
+import io.mainstay.transactions.command.GlobalTransactionCommand.AddBranch;
+import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Finish;
+import io.mainstay.transactions.command.GlobalTransactionCommand.FireTimers;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Operate;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Prepare;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
+import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
+import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
+import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
 import io.mainstay.transactions.command.TransactionCommandCodec;
-import io.mainstay.transactions.view.TransactionView;
+import io.mainstay.transactions.view.GlobalTransactionView;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,30 +53,30 @@ import java.util.zip.CRC32C;
 /// What it asks for are effects: the leader makes the calls and brings their answers as commands. A call that was asked for and not answered stays
 /// [Leg.State#CALLED], so the next leader finds it in [#open].
 public final class TransactionMachine
-        implements StateMachine<TransactionCommand, TransactionOutcome> {
+        implements StateMachine<GlobalTransactionCommand, TransactionOutcome> {
 
     /// Due transactions that one command takes.
-    private static final int MOST_FIRED = 1_000;
+    private static final int MAX_TIMERS_PER_COMMAND = 1_000;
 
     private static final Comparator<GlobalTransaction> BY_NUMBER =
             Comparator.comparingLong(GlobalTransaction::number);
 
     private final Consumer<BranchCall> calls;
-    private final TransactionView view;
+    private final GlobalTransactionView view;
 
     /// By [GlobalTransaction#dueMs].
-    private Timers due = new Timers(BlockStore.NONE);
+    private Timers timers = new Timers(BlockStore.NONE);
 
-    private Ended ended = new Ended();
-    private final Repeated<Terms> terms = new Repeated<>();
-    private final Repeated<String> notes = new Repeated<>();
-    private final Repeated<String> users = new Repeated<>();
+    private EndedTransactionQueue ended = new EndedTransactionQueue();
+    private final LastValueInterner<TransactionPolicy> policies = new LastValueInterner<>();
+    private final LastValueInterner<String> notes = new LastValueInterner<>();
+    private final LastValueInterner<String> users = new LastValueInterner<>();
     private long lastNumber;
-    private volatile int kept;
-    private volatile long firstEndMs = Long.MAX_VALUE;
+    private volatile int retained;
+    private volatile long oldestEndMs = Long.MAX_VALUE;
 
     /// @param calls takes what is asked for, on the leader, on the apply thread
-    public TransactionMachine(TransactionView view, Consumer<BranchCall> calls) {
+    public TransactionMachine(GlobalTransactionView view, Consumer<BranchCall> calls) {
         this.view = view;
         this.calls = calls;
     }
@@ -87,27 +87,27 @@ public final class TransactionMachine
     }
 
     @Override
-    public TransactionCommand decode(int version, ByteBuffer command) {
+    public GlobalTransactionCommand decode(int version, ByteBuffer command) {
         return TransactionCommandCodec.decode(version, command);
     }
 
     @Override
-    public Applied<TransactionOutcome> apply(long offset, long timeMs, TransactionCommand command) {
+    public Applied<TransactionOutcome> apply(long offset, long timeMs, GlobalTransactionCommand command) {
         return switch (command) {
-            case Prepare(Draft draft) -> prepare(draft, timeMs);
-            case Submit(Draft draft) -> submit(draft, timeMs);
-            case SubmitWithOptions(Draft draft, SubmitOptions options) ->
+            case Prepare(TransactionDraft draft) -> prepare(draft, timeMs);
+            case Submit(TransactionDraft draft) -> submit(draft, timeMs);
+            case SubmitWithOptions(TransactionDraft draft, SubmitOptions options) ->
                     submit(draft, options, timeMs);
             case Abort(String gid, String reason) -> abort(gid, reason, timeMs);
-            case Register(String gid, Branch branch) -> register(gid, branch, timeMs);
-            case AddBranch(String gid, Branch branch) -> addBranch(gid, branch, timeMs);
+            case Register(String gid, TransactionBranch branch) -> register(gid, branch, timeMs);
+            case AddBranch(String gid, TransactionBranch branch) -> addBranch(gid, branch, timeMs);
             case UpdateBranch update -> updateBranch(update, timeMs);
             case ReportSaga report -> reportSaga(report, timeMs);
             case Finish finish -> finish(finish, timeMs);
-            case Answered answered -> answered(answered, timeMs);
-            case Fire() -> fire(timeMs);
-            case Operate(String gid, Operation operation) -> operate(gid, operation, timeMs);
-            case Forget(int keep, long beforeMs) -> forget(keep, beforeMs);
+            case RecordResult recorded -> recordResult(recorded, timeMs);
+            case FireTimers() -> fireTimers(timeMs);
+            case Operate(String gid, OperatorRequest request) -> operate(gid, request, timeMs);
+            case Purge(int maxRetained, long beforeMs) -> purge(maxRetained, beforeMs);
         };
     }
 
@@ -115,36 +115,36 @@ public final class TransactionMachine
         return view.applied(gid);
     }
 
-    private static Applied<TransactionOutcome> conflict(GlobalTransaction found, String wanted) {
+    private static Applied<TransactionOutcome> conflict(GlobalTransaction found, String requested) {
         return Applied.of(
                 new Conflict(
                         found,
                         "the transaction %s is %s and cannot be %s"
-                                .formatted(found.gid(), Words.of(found.status()), wanted)));
+                                .formatted(found.gid(), EnumLabels.of(found.status()), requested)));
     }
 
-    private Applied<TransactionOutcome> prepare(Draft draft, long nowMs) {
+    private Applied<TransactionOutcome> prepare(TransactionDraft draft, long nowMs) {
         GlobalTransaction found = find(draft.gid());
         if (found == null) {
-            return done(new Turn(born(draft, ++lastNumber, nowMs), nowMs));
+            return complete(new TransactionTransition(create(draft, ++lastNumber, nowMs), nowMs));
         }
         // Whoever goes on with a workflow hears how far it is.
-        boolean isOpen = found.status() == Status.PREPARED || found.mode() == Mode.WORKFLOW;
+        boolean isOpen = found.status() == TransactionStatus.PREPARED || found.mode() == TransactionMode.WORKFLOW;
         return isOpen && found.mode() == draft.mode()
                 ? Applied.of(new Done(found))
                 : conflict(found, "prepared again");
     }
 
-    private GlobalTransaction born(Draft draft, long number, long nowMs) {
+    private GlobalTransaction create(TransactionDraft draft, long number, long nowMs) {
         return new GlobalTransaction(
                 draft.gid(),
                 number,
                 draft.mode(),
-                Status.PREPARED,
-                terms.shared(draft.terms()),
-                Leg.to(draft.check()),
-                notes.shared(draft.note()),
-                users.shared(draft.user()),
+                TransactionStatus.PREPARED,
+                policies.intern(draft.policy()),
+                BranchLeg.to(draft.checkTarget()),
+                notes.intern(draft.note()),
+                users.intern(draft.user()),
                 draft.branches(),
                 "",
                 List.of(),
@@ -153,37 +153,37 @@ public final class TransactionMachine
                 Long.MAX_VALUE);
     }
 
-    private Applied<TransactionOutcome> submit(Draft draft, long nowMs) {
+    private Applied<TransactionOutcome> submit(TransactionDraft draft, long nowMs) {
         GlobalTransaction found = find(draft.gid());
         if (found == null) {
-            if (draft.mode().isRegistered()) {
+            if (draft.mode().hasRegisteredBranches()) {
                 return Applied.of(new NotFound());
             }
-            found = born(draft, ++lastNumber, nowMs);
+            found = create(draft, ++lastNumber, nowMs);
         } else if (found.mode() != draft.mode()) {
-            return conflict(found, "submitted as " + Words.of(draft.mode()));
-        } else if (found.status() == Status.SUBMITTED || found.status() == Status.SUCCEEDED) {
+            return conflict(found, "submitted as " + EnumLabels.of(draft.mode()));
+        } else if (found.status() == TransactionStatus.SUBMITTED || found.status() == TransactionStatus.SUCCEEDED) {
             return Applied.of(new Done(found));
-        } else if (found.status() != Status.PREPARED || found.mode() == Mode.WORKFLOW) {
+        } else if (found.status() != TransactionStatus.PREPARED || found.mode() == TransactionMode.WORKFLOW) {
             return conflict(found, "submitted");
         }
-        Turn turn = new Turn(found, nowMs);
-        turn.submitted();
-        return done(turn);
+        TransactionTransition transition = new TransactionTransition(found, nowMs);
+        transition.submit();
+        return complete(transition);
     }
 
-    private Applied<TransactionOutcome> submit(Draft draft, SubmitOptions options, long nowMs) {
+    private Applied<TransactionOutcome> submit(TransactionDraft draft, SubmitOptions options, long nowMs) {
         GlobalTransaction found = find(draft.gid());
         if (found == null
                 || found.mode() != draft.mode()
-                || found.mode() == Mode.WORKFLOW
-                || found.status() != Status.PREPARED) {
+                || found.mode() == TransactionMode.WORKFLOW
+                || found.status() != TransactionStatus.PREPARED) {
             return submit(draft, nowMs);
         }
-        Terms merged = options.merge(found.terms(), draft.terms(), nowMs - found.createdMs());
-        Turn turn = new Turn(found.withTerms(merged), nowMs);
-        turn.submitted();
-        return done(turn);
+        TransactionPolicy merged = options.merge(found.policy(), draft.policy(), nowMs - found.createdMs());
+        TransactionTransition transition = new TransactionTransition(found.withPolicy(merged), nowMs);
+        transition.submit();
+        return complete(transition);
     }
 
     private Applied<TransactionOutcome> abort(String gid, String reason, long nowMs) {
@@ -191,67 +191,67 @@ public final class TransactionMachine
         if (found == null) {
             return Applied.of(new NotFound());
         }
-        if (found.status() == Status.ABORTING || found.status() == Status.FAILED) {
+        if (found.status() == TransactionStatus.ABORTING || found.status() == TransactionStatus.FAILED) {
             return Applied.of(new Done(found));
         }
-        if (found.status() != Status.PREPARED || found.mode() == Mode.WORKFLOW) {
+        if (found.status() != TransactionStatus.PREPARED || found.mode() == TransactionMode.WORKFLOW) {
             return conflict(found, "aborted");
         }
-        Turn turn = new Turn(found, nowMs);
-        turn.aborted(reason.isEmpty() ? "its owner aborted it" : reason);
-        return done(turn);
+        TransactionTransition transition = new TransactionTransition(found, nowMs);
+        transition.abort(reason.isEmpty() ? "its owner aborted it" : reason);
+        return complete(transition);
     }
 
-    private Applied<TransactionOutcome> register(String gid, Branch branch, long nowMs) {
+    private Applied<TransactionOutcome> register(String gid, TransactionBranch branch, long nowMs) {
         GlobalTransaction found = find(gid);
         if (found == null) {
             return Applied.of(new NotFound());
         }
-        if (found.status() != Status.PREPARED || !found.mode().isRegistered()) {
+        if (found.status() != TransactionStatus.PREPARED || !found.mode().hasRegisteredBranches()) {
             return conflict(found, "given another branch");
         }
         if (found.branch(branch.id()).isPresent()) {
             return Applied.of(new Done(found));
         }
-        int place = found.branches().size();
-        if (place >= TransactionLimits.BRANCHES) {
-            return conflict(found, "given more than %d branches".formatted(place));
+        int index = found.branches().size();
+        if (index >= TransactionLimits.MAX_BRANCHES) {
+            return conflict(found, "given more than %d branches".formatted(index));
         }
-        if (found.mode() == Mode.WORKFLOW) {
-            List<Branch> branches = new ArrayList<>(found.branches());
-            Leg taken = branch.forward();
+        if (found.mode() == TransactionMode.WORKFLOW) {
+            List<TransactionBranch> branches = new ArrayList<>(found.branches());
+            BranchLeg executed = branch.forward();
             branches.add(
-                    branch.with(
-                            taken.ended(taken.state(), nowMs, taken.problem()), branch.backward()));
-            return done(new Turn(found.with(branches), nowMs));
+                    branch.withLegs(
+                            executed.ended(executed.state(), nowMs, executed.problem()), branch.backward()));
+            return complete(new TransactionTransition(found.withBranches(branches), nowMs));
         }
         return append(found, branch, nowMs);
     }
 
     /// Appends a branch that is rolled back before the ones that came earlier.
-    private Applied<TransactionOutcome> append(GlobalTransaction found, Branch branch, long nowMs) {
-        int place = found.branches().size();
-        List<Branch> branches = new ArrayList<>(found.branches());
+    private Applied<TransactionOutcome> append(GlobalTransaction found, TransactionBranch branch, long nowMs) {
+        int index = found.branches().size();
+        List<TransactionBranch> branches = new ArrayList<>(found.branches());
         branches.add(
-                new Branch(
+                new TransactionBranch(
                         branch.id(),
                         branch.payload(),
-                        place == 0 ? List.of() : List.of(place - 1),
+                        index == 0 ? List.of() : List.of(index - 1),
                         branch.forward(),
                         branch.backward()));
-        return done(new Turn(found.with(branches), nowMs));
+        return complete(new TransactionTransition(found.withBranches(branches), nowMs));
     }
 
-    private Applied<TransactionOutcome> addBranch(String gid, Branch branch, long nowMs) {
+    private Applied<TransactionOutcome> addBranch(String gid, TransactionBranch branch, long nowMs) {
         GlobalTransaction found = find(gid);
         if (found == null) {
             return Applied.of(new NotFound());
         }
         // A saga that is being recovered still executes steps.
         boolean isOpen =
-                found.mode() == Mode.STATE_MACHINE
+                found.mode() == TransactionMode.STATE_MACHINE
                         ? found.hasEngine() && !hasEngineFinished(found)
-                        : found.mode() == Mode.XA && found.status() == Status.PREPARED;
+                        : found.mode() == TransactionMode.XA && found.status() == TransactionStatus.PREPARED;
         if (!isOpen) {
             return conflict(found, "given another branch");
         }
@@ -270,7 +270,7 @@ public final class TransactionMachine
         if (found == null) {
             return Applied.of(new NotFound());
         }
-        Branch old = found.branch(update.id()).orElse(null);
+        TransactionBranch old = found.branch(update.id()).orElse(null);
         if (old == null || found.hasEnded() || old.forward().isDone() || old.backward().isDone()) {
             return Applied.of(
                     new Conflict(
@@ -278,11 +278,11 @@ public final class TransactionMachine
                             "the transaction %s has no open branch %s"
                                     .formatted(found.gid(), update.id())));
         }
-        List<Branch> branches = new ArrayList<>(found.branches());
+        List<TransactionBranch> branches = new ArrayList<>(found.branches());
         branches.set(
                 branches.indexOf(old),
-                new Branch(old.id(), update.payload(), old.after(), old.forward(), old.backward()));
-        return done(new Turn(found.with(branches), nowMs));
+                new TransactionBranch(old.id(), update.payload(), old.predecessors(), old.forward(), old.backward()));
+        return complete(new TransactionTransition(found.withBranches(branches), nowMs));
     }
 
     private Applied<TransactionOutcome> reportSaga(ReportSaga report, long nowMs) {
@@ -290,22 +290,22 @@ public final class TransactionMachine
         if (found == null) {
             return Applied.of(new NotFound());
         }
-        if (!found.hasEngine() || report.status() == Status.PREPARED) {
-            return conflict(found, "reported as a saga that is " + Words.of(report.status()));
+        if (!found.hasEngine() || report.status() == TransactionStatus.PREPARED) {
+            return conflict(found, "reported as a saga that is " + EnumLabels.of(report.status()));
         }
         boolean isForward = isForward(report.status());
         if (hasEngineFinished(found)) {
             return isForward == isForward(found.status())
                     ? Applied.of(new Done(found))
-                    : conflict(found, "reported as " + Words.of(report.status()));
+                    : conflict(found, "reported as " + EnumLabels.of(report.status()));
         }
-        Turn turn = new Turn(found, nowMs);
-        turn.onSagaReport(isForward, report.status().isEnd(), report.reason());
-        return done(turn);
+        TransactionTransition transition = new TransactionTransition(found, nowMs);
+        transition.onSagaReport(isForward, report.status().isFinal(), report.reason());
+        return complete(transition);
     }
 
-    private static boolean isForward(Status status) {
-        return status == Status.SUBMITTED || status == Status.SUCCEEDED;
+    private static boolean isForward(TransactionStatus status) {
+        return status == TransactionStatus.SUBMITTED || status == TransactionStatus.SUCCEEDED;
     }
 
     /// Whether a saga's direction is final.
@@ -323,125 +323,125 @@ public final class TransactionMachine
         if (found == null) {
             return Applied.of(new NotFound());
         }
-        Status end = finish.succeeded() ? Status.SUCCEEDED : Status.FAILED;
-        if (found.mode() != Mode.WORKFLOW) {
+        TransactionStatus finalStatus = finish.succeeded() ? TransactionStatus.SUCCEEDED : TransactionStatus.FAILED;
+        if (found.mode() != TransactionMode.WORKFLOW) {
             return conflict(found, "ended as a workflow");
         }
         if (found.hasEnded()) {
-            return found.status() == end
+            return found.status() == finalStatus
                     ? Applied.of(new Done(found))
-                    : conflict(found, Words.of(end));
+                    : conflict(found, EnumLabels.of(finalStatus));
         }
-        Turn turn = new Turn(found, nowMs);
-        turn.ended(end, finish.result());
-        return done(turn);
+        TransactionTransition transition = new TransactionTransition(found, nowMs);
+        transition.endWith(finalStatus, finish.result());
+        return complete(transition);
     }
 
-    private Applied<TransactionOutcome> answered(Answered answered, long nowMs) {
-        GlobalTransaction found = view.appliedOpen(answered.number());
+    private Applied<TransactionOutcome> recordResult(RecordResult recorded, long nowMs) {
+        GlobalTransaction found = view.appliedOpen(recorded.number());
         if (found == null) {
             return Applied.of(new NotFound());
         }
-        Turn turn = new Turn(found, nowMs);
-        return turn.answered(answered.leg(), answered.attempt(), answered.result())
-                ? done(turn)
+        TransactionTransition transition = new TransactionTransition(found, nowMs);
+        return transition.onCallResult(recorded.leg(), recorded.attempt(), recorded.result())
+                ? complete(transition)
                 : Applied.of(new Done(found));
     }
 
-    private Applied<TransactionOutcome> fire(long nowMs) {
+    private Applied<TransactionOutcome> fireTimers(long nowMs) {
         List<Runnable> effects = new ArrayList<>();
-        for (Timer timer : due.due(nowMs, MOST_FIRED)) {
+        for (Timer timer : timers.due(nowMs, MAX_TIMERS_PER_COMMAND)) {
             GlobalTransaction found =
                     Check.present(view.appliedOpen(timer.key()), "a timer without a transaction");
-            effects.addAll(done(new Turn(found, nowMs)).effects());
+            effects.addAll(complete(new TransactionTransition(found, nowMs)).effects());
         }
         return new Applied<>(new NotFound(), effects);
     }
 
-    private Applied<TransactionOutcome> operate(String gid, Operation operation, long nowMs) {
+    private Applied<TransactionOutcome> operate(String gid, OperatorRequest request, long nowMs) {
         GlobalTransaction found = find(gid);
         if (found == null) {
             return Applied.of(new NotFound());
         }
-        Turn turn = new Turn(found, nowMs);
-        String refusal = Operations.refusal(turn, found, operation);
-        if (!refusal.isEmpty()) {
-            return Applied.of(new Conflict(found, refusal));
+        TransactionTransition transition = new TransactionTransition(found, nowMs);
+        String rejection = OperatorRules.tryApply(transition, found, request);
+        if (!rejection.isEmpty()) {
+            return Applied.of(new Conflict(found, rejection));
         }
-        String what = Words.of(operation.what());
-        turn.noted(
-                new Act(
+        String action = EnumLabels.of(request.action());
+        transition.addAuditEntry(
+                new AuditEntry(
                         nowMs,
-                        operation.user(),
-                        operation.branch().isEmpty() ? what : what + " " + operation.branch(),
-                        operation.reason()));
-        return done(turn);
+                        request.user(),
+                        request.branch().isEmpty() ? action : action + " " + request.branch(),
+                        request.reason()));
+        return complete(transition);
     }
 
-    private Applied<TransactionOutcome> forget(int keep, long beforeMs) {
-        while (ended.size() > keep || ended.firstMs() < beforeMs) {
-            view.forget(ended.removeFirst());
+    private Applied<TransactionOutcome> purge(int maxRetained, long beforeMs) {
+        while (ended.size() > maxRetained || ended.oldestEndMs() < beforeMs) {
+            view.purge(ended.removeFirst());
         }
         return Applied.of(new NotFound());
     }
 
     /// Lets everything follow, and keeps what came of it.
-    private Applied<TransactionOutcome> done(Turn turn) {
-        GlobalTransaction changed = turn.settle().result();
+    private Applied<TransactionOutcome> complete(TransactionTransition transition) {
+        GlobalTransaction changed = transition.settle().result();
         GlobalTransaction old = view.put(changed);
         if (old != null && old.dueMs() != Long.MAX_VALUE) {
-            due.remove(old.dueMs(), old.number());
+            timers.remove(old.dueMs(), old.number());
         }
-        plan(changed);
-        if (turn.calls().isEmpty()) {
+        track(changed);
+        if (transition.calls().isEmpty()) {
             return Applied.of(new Done(changed));
         }
-        List<Runnable> effects = new ArrayList<>(turn.calls().size());
-        turn.calls().forEach(call -> effects.add(() -> calls.accept(call)));
+        List<Runnable> effects = new ArrayList<>(transition.calls().size());
+        transition.calls().forEach(call -> effects.add(() -> calls.accept(call)));
         return new Applied<>(new Done(changed), effects);
     }
 
-    private void plan(GlobalTransaction changed) {
+    private void track(GlobalTransaction changed) {
         if (changed.hasEnded()) {
             ended.add(changed);
         } else if (changed.dueMs() != Long.MAX_VALUE) {
-            due.add(new Timer(changed.dueMs(), changed.number(), 0));
+            timers.add(new Timer(changed.dueMs(), changed.number(), 0));
         }
     }
 
     /// When something is due; [Long#MAX_VALUE] if nothing is. Apply thread only.
     public long nextDueMs() {
-        return due.nextDueMs();
+        return timers.nextDueMs();
     }
 
     /// Shows each call that was asked for and has no answer, and whether one is still wanted. Apply thread only.
-    public void open(OpenCalls visitor) {
+    public void forEachPendingCall(PendingCallVisitor visitor) {
         for (GlobalTransaction each : view.appliedOpen().sorted(BY_NUMBER).toList()) {
-            Turn turn = new Turn(each, 0);
-            turn.open().forEach(call -> visitor.open(call, turn.isWanted(call)));
+            TransactionTransition transition = new TransactionTransition(each, 0);
+            transition.pendingCalls().forEach(call -> visitor.visit(call, transition.isNeeded(call)));
         }
     }
 
     /// See [#open].
-    public interface OpenCalls {
-        void open(BranchCall call, boolean wanted);
+    public interface PendingCallVisitor {
+        void visit(BranchCall call, boolean requested);
     }
 
     @Override
     public void publish(long appliedOffset) {
-        kept = ended.size();
-        firstEndMs = ended.firstMs();
+        retained = ended.size();
+        oldestEndMs = ended.oldestEndMs();
         view.publish();
     }
 
     /// How many have ended and are not forgotten. Any thread.
-    public int kept() {
-        return kept;
+    public int retainedCount() {
+        return retained;
     }
 
     /// When the first of them ended; [Long#MAX_VALUE] if there is none. Any thread.
-    public long firstEndMs() {
-        return firstEndMs;
+    public long oldestEndMs() {
+        return oldestEndMs;
     }
 
     @Override
@@ -451,14 +451,14 @@ public final class TransactionMachine
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        ended = new Ended();
-        due = new Timers(BlockStore.NONE);
-        List<GlobalTransaction> kept = new ArrayList<>();
-        lastNumber = TransactionSnapshot.read(version, section, kept);
+        ended = new EndedTransactionQueue();
+        timers = new Timers(BlockStore.NONE);
+        List<GlobalTransaction> retained = new ArrayList<>();
+        lastNumber = TransactionSnapshot.read(version, section, retained);
         view.clear();
-        kept.forEach(view::put);
-        kept.sort(Ended.ORDER);
-        kept.forEach(this::plan);
+        retained.forEach(view::put);
+        retained.sort(EndedTransactionQueue.ORDER);
+        retained.forEach(this::track);
     }
 
     @Override
@@ -468,7 +468,7 @@ public final class TransactionMachine
 
     @Override
     public int writtenVersion() {
-        return view.applied().anyMatch(each -> each.mode() == Mode.STATE_MACHINE)
+        return view.applied().anyMatch(each -> each.mode() == TransactionMode.STATE_MACHINE)
                 ? TransactionSnapshot.VERSION
                 : TransactionSnapshot.WITHOUT_STATE_MACHINES;
     }

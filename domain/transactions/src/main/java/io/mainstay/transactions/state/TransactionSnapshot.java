@@ -3,8 +3,8 @@ package io.mainstay.transactions.state;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.GlobalTransaction.Act;
-import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.GlobalTransaction.AuditEntry;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.TransactionReader;
 import io.mainstay.transactions.command.TransactionWriter;
 
@@ -22,16 +22,16 @@ final class TransactionSnapshot {
     static final int VERSION = 2;
 
     /// Written at once.
-    private static final int PART_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private TransactionSnapshot() {}
 
     static void write(long lastNumber, Collection<GlobalTransaction> all, SnapshotSink sink) {
-        TransactionWriter out = new TransactionWriter(PART_BYTES);
+        TransactionWriter out = new TransactionWriter(CHUNK_BYTES);
         out.number(lastNumber);
         for (GlobalTransaction each : all) {
             write(each, out);
-            if (out.bytesWritten() >= PART_BYTES) {
+            if (out.bytesWritten() >= CHUNK_BYTES) {
                 sink.write(out.take());
             }
         }
@@ -43,13 +43,13 @@ final class TransactionSnapshot {
                 .number(each.number())
                 .number(each.mode().number())
                 .number(each.status().number());
-        out.terms(each.terms());
+        out.policy(each.policy());
         out.leg(each.check());
         out.text(each.note()).text(each.user());
         out.branches(each.branches());
-        out.text(each.reason()).number(each.acts().size());
-        for (Act act : each.acts()) {
-            out.number(act.atMs()).text(act.user()).text(act.what()).text(act.reason());
+        out.text(each.reason()).number(each.auditEntries().size());
+        for (AuditEntry entry : each.auditEntries()) {
+            out.number(entry.atMs()).text(entry.user()).text(entry.action()).text(entry.reason());
         }
         out.number(each.createdMs()).number(each.changedMs()).number(each.dueMs());
     }
@@ -73,24 +73,24 @@ final class TransactionSnapshot {
                 in.text(),
                 in.number(),
                 in.mode(),
-                in.one(Status.class, Status::number),
-                in.terms(),
+                in.enumValue(TransactionStatus.class, TransactionStatus::number),
+                in.policy(),
                 in.leg(),
                 in.text(),
                 in.text(),
                 in.branches(),
                 in.text(),
-                acts(in),
+                auditEntries(in),
                 in.number(),
                 in.number(),
                 in.number());
     }
 
-    private static List<Act> acts(TransactionReader in) {
-        List<Act> acts = new ArrayList<>();
-        for (int left = in.count(4); left > 0; left--) {
-            acts.add(new Act(in.number(), in.text(), in.text(), in.text()));
+    private static List<AuditEntry> auditEntries(TransactionReader in) {
+        List<AuditEntry> entries = new ArrayList<>();
+        for (int remaining = in.count(4); remaining > 0; remaining--) {
+            entries.add(new AuditEntry(in.number(), in.text(), in.text(), in.text()));
         }
-        return acts;
+        return entries;
     }
 }

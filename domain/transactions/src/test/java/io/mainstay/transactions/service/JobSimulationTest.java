@@ -5,9 +5,9 @@ import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.SimWorkload;
-import io.mainstay.transactions.api.Job;
-import io.mainstay.transactions.job.command.JobCommand;
-import io.mainstay.transactions.job.state.JobMachine;
+import io.mainstay.transactions.api.ScheduledJob;
+import io.mainstay.transactions.job.command.ScheduledJobCommand;
+import io.mainstay.transactions.job.state.ScheduledJobMachine;
 
 import org.junit.jupiter.api.Test;
 
@@ -22,14 +22,14 @@ class JobSimulationTest {
         SimulationRunner.run(
                 "domain/transactions JobSimulationTest#threeMembersAgreeUnderEveryFault",
                 3,
-                Schedules::new);
+                JobWorkload::new);
     }
 
-    private static final class Schedules implements SimWorkload {
+    private static final class JobWorkload implements SimWorkload {
 
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {
-            return List.of(new JobMachine());
+            return List.of(new ScheduledJobMachine());
         }
 
         @Override
@@ -40,18 +40,18 @@ class JobSimulationTest {
         @Override
         public Command command(int group, long number, RandomGenerator random) {
             String name = "job " + random.nextInt(5);
-            JobCommand command =
+            ScheduledJobCommand command =
                     switch (random.nextInt(4)) {
-                        case 0 -> new JobCommand.Remove(name);
+                        case 0 -> new ScheduledJobCommand.Remove(name);
                         case 1, 2 ->
-                                new JobCommand.Fired(
+                                new ScheduledJobCommand.Fired(
                                         name,
                                         random.nextInt(4),
                                         "gid " + number,
                                         random.nextInt(4));
                         default ->
-                                new JobCommand.Put(
-                                        new Job(
+                                new ScheduledJobCommand.Put(
+                                        new ScheduledJob(
                                                 name,
                                                 "* * * * *",
                                                 "UTC",
@@ -62,7 +62,7 @@ class JobSimulationTest {
                                                 0,
                                                 ""));
                     };
-            return new Command(MachineId.JOBS, JobCommand.LEVEL, JobCommand.encode(command));
+            return new Command(MachineId.JOBS, ScheduledJobCommand.LEVEL, ScheduledJobCommand.encode(command));
         }
     }
 }

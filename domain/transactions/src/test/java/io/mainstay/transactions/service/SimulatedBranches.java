@@ -3,15 +3,15 @@ package io.mainstay.transactions.service;
 import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.transactions.api.Branch;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.CallResult;
-import io.mainstay.transactions.api.CallResult.Answer;
+import io.mainstay.transactions.api.CallResult.Kind;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.Mode;
-import io.mainstay.transactions.api.Op;
-import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.BranchOperation;
+import io.mainstay.transactions.api.TransactionStatus;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -35,7 +35,7 @@ final class SimulatedBranches {
     }
 
     /// Of all members: a decision is one for everybody.
-    private final Map<String, Status> decisions = new HashMap<>();
+    private final Map<String, TransactionStatus> decisions = new HashMap<>();
 
     private final Map<String, TreeMap<String, Rows>> rows = new HashMap<>();
     private final boolean barrier;
@@ -47,10 +47,10 @@ final class SimulatedBranches {
     }
 
     /// A node's way to them.
-    BranchCaller from(SimHost host) {
+    BranchCaller callerFor(SimHost host) {
         return new BranchCaller() {
             @Override
-            public Optional<String> objection(String target) {
+            public Optional<String> validateTarget(String target) {
                 return Optional.empty();
             }
 
@@ -58,117 +58,117 @@ final class SimulatedBranches {
             public void call(BranchCall call, Consumer<CallResult> done) {
                 calls++;
                 requireDecided(call);
-                int fate = host.random().nextInt(20);
-                long there = host.random().nextLong(fate == 0 ? 300 * MS : 5 * MS);
-                boolean[] answered = {false};
-                if (fate != 1) {
+                int fault = host.random().nextInt(20);
+                long delayNanos = host.random().nextLong(fault == 0 ? 300 * MS : 5 * MS);
+                boolean[] responded = {false};
+                if (fault != 1) {
                     host.scheduleExternal(
-                            there,
+                            delayNanos,
                             () -> {
                                 CallResult result =
-                                        fate == 2
-                                                ? new CallResult(Answer.ONGOING, "")
-                                                : asked(call);
-                                if (fate != 3) {
-                                    answer(
+                                        fault == 2
+                                                ? new CallResult(Kind.ONGOING, "")
+                                                : execute(call);
+                                if (fault != 3) {
+                                    respond(
                                             host,
                                             host.random().nextInt(5) * MS,
-                                            answered,
+                                            responded,
                                             result,
                                             done);
                                 }
                             });
                 }
-                CallResult late = CallResult.unknown("no answer in time");
-                answer(host, call.requestMs() * MS, answered, late, done);
+                CallResult timeout = CallResult.unknown("no answer in time");
+                respond(host, call.requestMs() * MS, responded, timeout, done);
             }
         };
     }
 
-    private static void answer(
+    private static void respond(
             SimHost host,
             long nanos,
-            boolean[] answered,
+            boolean[] responded,
             CallResult result,
             Consumer<CallResult> done) {
         host.schedule(
                 nanos,
                 () -> {
-                    if (!answered[0]) {
-                        answered[0] = true;
+                    if (!responded[0]) {
+                        responded[0] = true;
                         done.accept(result);
                     }
                 });
     }
 
     /// Whether a branch can do what it is asked, and a message is to be sent: always the same.
-    static boolean isAble(String gid, String branch) {
+    static boolean succeeds(String gid, String branch) {
         return Math.floorMod((gid + branch).hashCode() * 31, 7) != 0;
     }
 
-    private CallResult asked(BranchCall call) {
-        if (call.op() == Op.CHECK) {
-            return isAble(call.gid(), call.branch())
+    private CallResult execute(BranchCall call) {
+        if (call.op() == BranchOperation.CHECK) {
+            return succeeds(call.gid(), call.branch())
                     ? CallResult.SUCCESS
-                    : new CallResult(Answer.FAILURE, "rolled back");
+                    : new CallResult(Kind.FAILURE, "rolled back");
         }
-        if (call.branch().equals(Branch.ENGINE_ID)) {
+        if (call.branch().equals(TransactionBranch.ENGINE_ID)) {
             return CallResult.SUCCESS;
         }
-        Rows its =
+        Rows branchRows =
                 rows.computeIfAbsent(call.gid(), _ -> new TreeMap<>())
                         .computeIfAbsent(call.branch(), _ -> new Rows());
         if (call.op() == call.mode().forward()) {
-            if (call.mode() == Mode.SAGA && !isAble(call.gid(), call.branch())) {
-                return new CallResult(Answer.FAILURE, "sold out");
+            if (call.mode() == TransactionMode.SAGA && !succeeds(call.gid(), call.branch())) {
+                return new CallResult(Kind.FAILURE, "sold out");
             }
-            if (!barrier || !its.forward && !its.backward) {
-                its.effect++;
+            if (!barrier || !branchRows.forward && !branchRows.backward) {
+                branchRows.effect++;
             }
-            its.forward = true;
+            branchRows.forward = true;
         } else {
-            if (!barrier || its.forward && !its.backward) {
-                its.effect--;
+            if (!barrier || branchRows.forward && !branchRows.backward) {
+                branchRows.effect--;
             }
-            its.backward = true;
+            branchRows.backward = true;
         }
         return CallResult.SUCCESS;
     }
 
     private void requireDecided(BranchCall call) {
-        Status decided = decisions.get(call.gid());
-        boolean asked =
-                call.op() == Op.CHECK
-                        || call.branch().equals(Branch.ENGINE_ID)
-                        || decided == Status.SUBMITTED && call.op() == call.mode().forward()
-                        || decided == Status.ABORTING && call.op() == call.mode().backward()
+        TransactionStatus decided = decisions.get(call.gid());
+        boolean isAllowed =
+                call.op() == BranchOperation.CHECK
+                        || call.branch().equals(TransactionBranch.ENGINE_ID)
+                        || decided == TransactionStatus.SUBMITTED && call.op() == call.mode().forward()
+                        || decided == TransactionStatus.ABORTING && call.op() == call.mode().backward()
                         // A deposed leader may still be at what was decided before.
-                        || call.mode() == Mode.SAGA && decided != null;
-        require(asked, "%s of %s was called, decided is %s", call.op(), call.gid(), decided);
+                        || call.mode() == TransactionMode.SAGA && decided != null;
+        require(isAllowed, "%s of %s was called, decided is %s", call.op(), call.gid(), decided);
     }
 
     /// Each member tells what it applies. Members are behind each other, so an old status means nothing.
-    void applied(GlobalTransaction now) {
-        Status status = now.status();
-        Status before = decisions.get(now.gid());
-        if (status == Status.PREPARED || before == status || mayChangeDirection(now)) {
+    void onApplied(GlobalTransaction now) {
+        TransactionStatus status = now.status();
+        TransactionStatus before = decisions.get(now.gid());
+        if (status == TransactionStatus.PREPARED || before == status || mayChangeDirection(now)) {
             return;
         }
-        if (before == null || before == Status.SUBMITTED && now.mode() == Mode.SAGA) {
-            boolean messageDropped = status == Status.FAILED && now.mode() == Mode.MESSAGE;
+        if (before == null || before == TransactionStatus.SUBMITTED && now.mode() == TransactionMode.SAGA) {
+            boolean messageDropped = status == TransactionStatus.FAILED && now.mode() == TransactionMode.MESSAGE;
             decisions.put(
                     now.gid(),
-                    messageDropped || status == Status.FAILED
-                            ? Status.ABORTING
-                            : status == Status.SUCCEEDED ? Status.SUBMITTED : status);
+                    messageDropped || status == TransactionStatus.FAILED
+                            ? TransactionStatus.ABORTING
+                            : status == TransactionStatus.SUCCEEDED ? TransactionStatus.SUBMITTED : status);
             return;
         }
         boolean same =
-                before == Status.SUBMITTED
-                        ? status == Status.SUBMITTED || status == Status.SUCCEEDED
-                        : status == Status.ABORTING
-                                || status == Status.FAILED
-                                || now.mode() == Mode.SAGA && status == Status.SUBMITTED;
+                before == TransactionStatus.SUBMITTED
+                        ? status == TransactionStatus.SUBMITTED || status == TransactionStatus.SUCCEEDED
+                        : status == TransactionStatus.ABORTING
+                                || status == TransactionStatus.FAILED
+                                || now.mode() == TransactionMode.SAGA && status == TransactionStatus.SUBMITTED;
         require(same, "%s was %s and is %s", now.gid(), before, status);
     }
 
@@ -176,24 +176,24 @@ final class SimulatedBranches {
         if (!saga.hasEngine() || saga.hasEnded()) {
             return false;
         }
-        Branch engine = saga.branches().getFirst();
-        return !(saga.status() == Status.SUBMITTED ? engine.forward() : engine.backward()).isDone();
+        TransactionBranch engine = saga.branches().getFirst();
+        return !(saga.status() == TransactionStatus.SUBMITTED ? engine.forward() : engine.backward()).isDone();
     }
 
     /// Its branches have done all of it, or nothing.
-    void requireWhole(GlobalTransaction ended) {
-        if (ended.mode() == Mode.WORKFLOW) {
+    void requireAtomic(GlobalTransaction ended) {
+        if (ended.mode() == TransactionMode.WORKFLOW) {
             // Its steps are no calls of ours.
             return;
         }
-        int wanted = ended.status() == Status.SUCCEEDED ? 1 : 0;
-        TreeMap<String, Rows> its = rows.getOrDefault(ended.gid(), new TreeMap<>());
+        int expected = ended.status() == TransactionStatus.SUCCEEDED ? 1 : 0;
+        TreeMap<String, Rows> branchRows = rows.getOrDefault(ended.gid(), new TreeMap<>());
         ended.branches()
                 .forEach(
                         branch -> {
-                            Rows row = its.getOrDefault(branch.id(), new Rows());
+                            Rows row = branchRows.getOrDefault(branch.id(), new Rows());
                             require(
-                                    row.effect == wanted || branch.id().equals(Branch.ENGINE_ID),
+                                    row.effect == expected || branch.id().equals(TransactionBranch.ENGINE_ID),
                                     "branch %s of %s, which %s, has %d effects",
                                     branch.id(),
                                     ended.gid(),

@@ -5,12 +5,12 @@ import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.SimWorkload;
-import io.mainstay.transactions.api.Discrepancy;
+import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
-import io.mainstay.transactions.finding.command.FindingCommand;
-import io.mainstay.transactions.finding.state.FindingMachine;
-import io.mainstay.transactions.topic.command.TopicCommand;
-import io.mainstay.transactions.topic.state.TopicMachine;
+import io.mainstay.transactions.finding.command.DiscrepancyCommand;
+import io.mainstay.transactions.finding.state.DiscrepancyMachine;
+import io.mainstay.transactions.topic.command.MessageTopicCommand;
+import io.mainstay.transactions.topic.state.MessageTopicMachine;
 
 import org.junit.jupiter.api.Test;
 
@@ -26,14 +26,14 @@ class TableSimulationTest {
         SimulationRunner.run(
                 "domain/transactions TableSimulationTest#threeMembersAgreeUnderEveryFault",
                 3,
-                Tables::new);
+                TableWorkload::new);
     }
 
-    private static final class Tables implements SimWorkload {
+    private static final class TableWorkload implements SimWorkload {
 
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {
-            return List.of(new TopicMachine(), new FindingMachine());
+            return List.of(new MessageTopicMachine(), new DiscrepancyMachine());
         }
 
         @Override
@@ -46,17 +46,17 @@ class TableSimulationTest {
             String name = "name" + random.nextInt(4);
             String address = "lb://service/" + random.nextInt(120);
             return switch (random.nextInt(12)) {
-                case 0 -> topic(new TopicCommand.Delete(name));
-                case 1, 2 -> topic(new TopicCommand.Unsubscribe(name, address));
+                case 0 -> topic(new MessageTopicCommand.Delete(name));
+                case 1, 2 -> topic(new MessageTopicCommand.Unsubscribe(name, address));
                 case 3, 4, 5 ->
                         new Command(
                                 MachineId.FINDINGS,
-                                FindingCommand.LEVEL,
-                                new FindingCommand(
+                                DiscrepancyCommand.LEVEL,
+                                new DiscrepancyCommand(
                                                 name,
                                                 Collections.nCopies(
                                                         random.nextInt(3),
-                                                        new Discrepancy(
+                                                        new TransactionDiscrepancy(
                                                                 name,
                                                                 "gid" + number,
                                                                 "01",
@@ -64,14 +64,14 @@ class TableSimulationTest {
                                         .encode());
                 default ->
                         topic(
-                                new TopicCommand.Subscribe(
+                                new MessageTopicCommand.Subscribe(
                                         name, new Subscriber(address, "since " + number)));
             };
         }
 
-        private static Command topic(TopicCommand command) {
+        private static Command topic(MessageTopicCommand command) {
             return new Command(
-                    MachineId.MESSAGE_TOPICS, TopicCommand.LEVEL, TopicCommand.encode(command));
+                    MachineId.MESSAGE_TOPICS, MessageTopicCommand.LEVEL, MessageTopicCommand.encode(command));
         }
     }
 }

@@ -8,7 +8,7 @@ import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.CallResult;
-import io.mainstay.transactions.api.CallResult.Answer;
+import io.mainstay.transactions.api.CallResult.Kind;
 
 import org.junit.jupiter.api.Test;
 
@@ -29,88 +29,88 @@ class TransactionSimulationTest {
     }
 
     @Test
-    void everyTransactionEndsWhole() {
+    void everyTransactionEndsAtomically() {
         SimulationRunner.run(
                 "domain/transactions TransactionSimulationTest#everyTransactionEndsWhole",
                 5,
                 3,
                 TransactionSimulationTest::faults,
-                TransactionWorkload::new);
+                GlobalTransactionWorkload::new);
     }
 
-    private static String found(
-            boolean barrier, UnaryOperator<BranchCaller> way, UnaryOperator<RaftGroup> door) {
+    private static String firstFailure(
+            boolean barrier, UnaryOperator<BranchCaller> callerWrapper, UnaryOperator<RaftGroup> groupWrapper) {
         return String.valueOf(
                 SimulationRunner.firstFailure(
                         SEEDS_FOR_A_BUG,
                         3,
                         TransactionSimulationTest::faults,
-                        () -> new TransactionWorkload(new SimulatedBranches(barrier), way, door)));
+                        () -> new GlobalTransactionWorkload(new SimulatedBranches(barrier), callerWrapper, groupWrapper)));
     }
 
-    private static UnaryOperator<BranchCaller> way(
+    private static UnaryOperator<BranchCaller> mapResults(
             BiFunction<BranchCall, CallResult, Optional<CallResult>> change) {
-        return sound ->
+        return delegate ->
                 new BranchCaller() {
                     @Override
-                    public Optional<String> objection(String target) {
+                    public Optional<String> validateTarget(String target) {
                         return Optional.empty();
                     }
 
                     @Override
                     public void call(BranchCall call, Consumer<CallResult> done) {
-                        sound.call(call, result -> change.apply(call, result).ifPresent(done));
+                        delegate.call(call, result -> change.apply(call, result).ifPresent(done));
                     }
                 };
     }
 
     @Test
-    void servicesWithoutABarrierAreNoticed() {
-        assertThat(found(false, way -> way, door -> door)).contains("effects");
+    void missingBarrierIsDetected() {
+        assertThat(firstFailure(false, callerWrapper -> callerWrapper, groupWrapper -> groupWrapper)).contains("effects");
     }
 
     @Test
-    void answersThatAreSwallowedAreNoticed() {
-        UnaryOperator<BranchCaller> deaf =
-                way(
+    void droppedResultsAreDetected() {
+        UnaryOperator<BranchCaller> dropsUnknown =
+                mapResults(
                         (call, result) ->
-                                result.answer() == Answer.UNKNOWN
+                                result.kind() == Kind.UNKNOWN
                                         ? Optional.empty()
                                         : Optional.of(result));
-        assertThat(found(true, deaf, door -> door)).contains("did not converge");
+        assertThat(firstFailure(true, dropsUnknown, groupWrapper -> groupWrapper)).contains("did not converge");
     }
 
     @Test
-    void guessedAnswersAreNoticed() {
-        UnaryOperator<BranchCaller> hopeful =
-                way(
+    void guessedResultsAreDetected() {
+        UnaryOperator<BranchCaller> assumesSuccess =
+                mapResults(
                         (call, result) ->
                                 Optional.of(
-                                        result.answer() == Answer.UNKNOWN
+                                        result.kind() == Kind.UNKNOWN
                                                 ? CallResult.SUCCESS
                                                 : result));
-        assertThat(found(true, hopeful, door -> door)).contains("effects");
+        assertThat(firstFailure(true, assumesSuccess, groupWrapper -> groupWrapper)).contains("effects");
     }
 
     /// A leader that does not go on with what the one before it had under way.
     @Test
-    void forgottenCallsAreNoticed() {
-        UnaryOperator<RaftGroup> forgetful =
-                sound ->
+    void callsLostInFailoverAreDetected() {
+        UnaryOperator<RaftGroup> skipsResume =
+                delegate ->
                         (RaftGroup)
                                 Proxy.newProxyInstance(
                                         RaftGroup.class.getClassLoader(),
                                         new Class<?>[] {RaftGroup.class},
                                         (_, method, args) -> {
-                                            if (args != null && args[0] instanceof BranchCalls) {
+                                            if (args != null && args[0] instanceof InFlightBranchCalls) {
                                                 return null;
                                             }
                                             try {
-                                                return method.invoke(sound, args);
+                                                return method.invoke(delegate, args);
                                             } catch (InvocationTargetException e) {
                                                 throw e.getCause();
                                             }
                                         });
-        assertThat(found(true, way -> way, forgetful)).contains("did not converge");
+        assertThat(firstFailure(true, callerWrapper -> callerWrapper, skipsResume)).contains("did not converge");
     }
 }

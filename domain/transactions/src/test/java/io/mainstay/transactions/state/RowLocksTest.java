@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.transactions.api.RowLocks.LockOutcome;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Granted;
-import io.mainstay.transactions.api.RowLocks.LockOutcome.Held;
-import io.mainstay.transactions.lock.command.LockCommand;
-import io.mainstay.transactions.lock.command.LockCommand.Acquire;
-import io.mainstay.transactions.lock.command.LockCommand.Release;
-import io.mainstay.transactions.lock.state.LockMachine;
+import io.mainstay.transactions.api.RowLocks.LockOutcome.Locked;
+import io.mainstay.transactions.lock.command.RowLockCommand;
+import io.mainstay.transactions.lock.command.RowLockCommand.Acquire;
+import io.mainstay.transactions.lock.command.RowLockCommand.Release;
+import io.mainstay.transactions.lock.state.RowLockMachine;
 
 import org.junit.jupiter.api.Test;
 
@@ -21,21 +21,21 @@ import java.util.SplittableRandom;
 
 class RowLocksTest {
 
-    private final LockMachine machine = new LockMachine();
+    private final RowLockMachine machine = new RowLockMachine();
 
-    private LockOutcome apply(LockCommand command) {
-        LockCommand read = machine.decode(LockCommand.LEVEL, LockCommand.encode(command));
+    private LockOutcome apply(RowLockCommand command) {
+        RowLockCommand read = machine.decode(RowLockCommand.LEVEL, RowLockCommand.encode(command));
         LockOutcome outcome = machine.apply(1, 1, read).reply();
         machine.publish(1);
         return outcome;
     }
 
     @Test
-    void allRowsAreTakenOrNone() {
+    void locksAllRowsOrNone() {
         assertThat(apply(new Acquire("db", "a", List.of("t:1", "t:2"))))
                 .isEqualTo(new Granted(List.of("t:1", "t:2")));
         assertThat(apply(new Acquire("db", "b", List.of("t:3", "t:2"))))
-                .isEqualTo(new Held("t:2", "a"));
+                .isEqualTo(new Locked("t:2", "a"));
         assertThat(machine.owner("db", "t:3")).isNull();
         assertThat(apply(new Acquire("db", "a", List.of("t:2", "t:3"))))
                 .isEqualTo(new Granted(List.of("t:3")));
@@ -43,7 +43,7 @@ class RowLocksTest {
     }
 
     @Test
-    void onlyItsOwnerFreesARow() {
+    void onlyTheOwnerReleasesALock() {
         apply(new Acquire("db", "a", List.of("t:1", "t:2", "t:3")));
         apply(new Release("db", "b", List.of()));
         apply(new Release("other", "a", List.of()));
@@ -68,7 +68,7 @@ class RowLocksTest {
     void aRowHasOneOwnerInEveryHistory() {
         SplittableRandom random = new SplittableRandom(7);
         Map<String, String> model = new HashMap<>();
-        LockMachine present = machine;
+        RowLockMachine present = machine;
         for (int i = 0; i < 5_000; i++) {
             String gid = "g" + random.nextInt(4);
             List<String> rows = List.of("t:" + random.nextInt(6), "t:" + (6 + random.nextInt(6)));
@@ -97,7 +97,7 @@ class RowLocksTest {
         }
     }
 
-    private static LockMachine copy(LockMachine of) {
+    private static RowLockMachine copy(RowLockMachine of) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         of.snapshot(
                 part -> {
@@ -105,7 +105,7 @@ class RowLocksTest {
                     part.get(some);
                     bytes.writeBytes(some);
                 });
-        LockMachine copy = new LockMachine();
+        RowLockMachine copy = new RowLockMachine();
         copy.restore(copy.snapshotVersion(), ByteBuffer.wrap(bytes.toByteArray()));
         assertThat(copy.digest()).isEqualTo(of.digest());
         return copy;

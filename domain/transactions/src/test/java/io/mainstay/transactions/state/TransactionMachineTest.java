@@ -3,37 +3,37 @@ package io.mainstay.transactions.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.StateMachine.Applied;
-import io.mainstay.transactions.api.Branch;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.CallResult;
-import io.mainstay.transactions.api.CallResult.Answer;
-import io.mainstay.transactions.api.Draft;
+import io.mainstay.transactions.api.CallResult.Kind;
+import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.Leg;
-import io.mainstay.transactions.api.Mode;
-import io.mainstay.transactions.api.Op;
-import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.BranchOperation;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.api.SubmitOptions;
-import io.mainstay.transactions.api.Terms;
+import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Conflict;
 import io.mainstay.transactions.api.TransactionOutcome.Done;
 import io.mainstay.transactions.api.TransactionOutcome.NotFound;
-import io.mainstay.transactions.api.Transactions.Operation;
-import io.mainstay.transactions.api.Transactions.What;
-import io.mainstay.transactions.command.TransactionCommand;
-import io.mainstay.transactions.command.TransactionCommand.Abort;
-import io.mainstay.transactions.command.TransactionCommand.Answered;
-import io.mainstay.transactions.command.TransactionCommand.Finish;
-import io.mainstay.transactions.command.TransactionCommand.Fire;
-import io.mainstay.transactions.command.TransactionCommand.Forget;
-import io.mainstay.transactions.command.TransactionCommand.Operate;
-import io.mainstay.transactions.command.TransactionCommand.Prepare;
-import io.mainstay.transactions.command.TransactionCommand.Register;
-import io.mainstay.transactions.command.TransactionCommand.Submit;
-import io.mainstay.transactions.command.TransactionCommand.SubmitWithOptions;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.command.GlobalTransactionCommand;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
+import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Finish;
+import io.mainstay.transactions.command.GlobalTransactionCommand.FireTimers;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Operate;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Prepare;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
+import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
 import io.mainstay.transactions.command.TransactionCommandCodec;
-import io.mainstay.transactions.view.TransactionView;
+import io.mainstay.transactions.view.GlobalTransactionView;
 
 import org.junit.jupiter.api.Test;
 
@@ -47,18 +47,18 @@ import java.util.TreeMap;
 /// The rules of each mode, as conversations: what is asked for, what branches answer, what is asked for then.
 class TransactionMachineTest {
 
-    private static final Terms TERMS =
-            new Terms(10_000, 1_000, 1_000, 8_000, 60_000, 0, 0, new TreeMap<>());
-    private static final CallResult FAILURE = new CallResult(Answer.FAILURE, "sold out");
-    private static final CallResult SILENCE = CallResult.unknown("nobody there");
+    private static final TransactionPolicy POLICY =
+            new TransactionPolicy(10_000, 1_000, 1_000, 8_000, 60_000, 0, 0, new TreeMap<>());
+    private static final CallResult FAILURE = new CallResult(Kind.FAILURE, "sold out");
+    private static final CallResult NO_RESPONSE = CallResult.unknown("nobody there");
 
     private final ArrayDeque<BranchCall> calls = new ArrayDeque<>();
-    private final TransactionView view = new TransactionView();
+    private final GlobalTransactionView view = new GlobalTransactionView();
     private final TransactionMachine machine = new TransactionMachine(view, calls::add);
     private long nowMs = 1_000_000;
     private long offset;
 
-    private TransactionOutcome apply(TransactionCommand command) {
+    private TransactionOutcome apply(GlobalTransactionCommand command) {
         ByteBuffer bytes = TransactionCommandCodec.encode(command);
         Applied<TransactionOutcome> applied =
                 machine.apply(
@@ -71,295 +71,295 @@ class TransactionMachineTest {
     }
 
     /// Takes the next call, which must be this one, and answers it.
-    private void answer(String branch, Op op, CallResult result) {
+    private void respond(String branch, BranchOperation op, CallResult result) {
         BranchCall call = Objects.requireNonNull(calls.poll(), "no call was asked for");
         assertThat(call.branch() + " " + call.op()).isEqualTo(branch + " " + op);
-        apply(new Answered(call.number(), call.leg(), call.attempt(), result));
+        apply(new RecordResult(call.number(), call.leg(), call.attempt(), result));
     }
 
-    private void pass(long ms) {
+    private void advanceTime(long ms) {
         nowMs += ms;
         while (machine.nextDueMs() <= nowMs) {
-            apply(new Fire());
+            apply(new FireTimers());
         }
     }
 
-    private GlobalTransaction now() {
+    private GlobalTransaction transaction() {
         return Objects.requireNonNull(view.find("g"));
     }
 
-    private static Branch branch(String id, Integer... after) {
-        return new Branch(id, "{}", List.of(after), Leg.to("http://do"), Leg.to("http://undo"));
+    private static TransactionBranch branch(String id, Integer... predecessors) {
+        return new TransactionBranch(id, "{}", List.of(predecessors), BranchLeg.to("http://do"), BranchLeg.to("http://undo"));
     }
 
-    private static Draft draft(Mode mode, Terms terms, Branch... branches) {
-        String check = mode == Mode.MESSAGE || mode == Mode.WORKFLOW ? "http://ask" : "";
-        return new Draft("g", mode, terms, check, "", "", List.of(branches));
+    private static TransactionDraft draft(TransactionMode mode, TransactionPolicy policy, TransactionBranch... branches) {
+        String check = mode == TransactionMode.MESSAGE || mode == TransactionMode.WORKFLOW ? "http://ask" : "";
+        return new TransactionDraft("g", mode, policy, check, "", "", List.of(branches));
     }
 
-    private static Draft saga(Branch... branches) {
-        return draft(Mode.SAGA, TERMS.withoutTimeout(), branches);
+    private static TransactionDraft saga(TransactionBranch... branches) {
+        return draft(TransactionMode.SAGA, POLICY.withoutTimeout(), branches);
     }
 
     @Test
     void aPreparedMessageGetsTheDelayOfItsSubmit() {
-        apply(new Prepare(draft(Mode.MESSAGE, TERMS, branch("01"))));
-        pass(4_000);
-        Terms withDelay = new Terms(1, 1, 1, 1, 1, 0, 30_000, TERMS.headers());
-        Draft delayed = draft(Mode.MESSAGE, withDelay, branch("01"));
+        apply(new Prepare(draft(TransactionMode.MESSAGE, POLICY, branch("01"))));
+        advanceTime(4_000);
+        TransactionPolicy withDelay = new TransactionPolicy(1, 1, 1, 1, 1, 0, 30_000, POLICY.headers());
+        TransactionDraft delayed = draft(TransactionMode.MESSAGE, withDelay, branch("01"));
         apply(new SubmitWithOptions(delayed, SubmitOptions.NONE));
-        pass(29_999);
+        advanceTime(29_999);
         // A retry does not extend the delay.
         apply(new SubmitWithOptions(delayed, SubmitOptions.NONE));
         assertThat(calls).isEmpty();
-        assertThat(now().terms().requestMs()).isEqualTo(TERMS.requestMs());
+        assertThat(transaction().policy().requestMs()).isEqualTo(POLICY.requestMs());
 
-        pass(1);
-        answer("01", Op.ACTION, CallResult.SUCCESS);
-        assertThat(now().status()).isEqualTo(Status.SUCCEEDED);
+        advanceTime(1);
+        respond("01", BranchOperation.ACTION, CallResult.SUCCESS);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
     }
 
     @Test
     void preparedTransactionTakesTheOptionsThatItsSubmitSets() {
-        apply(new Prepare(draft(Mode.MESSAGE, TERMS, branch("01"))));
-        Terms changed = new Terms(1, 77, 88, 99, 1, 0, 0, TERMS.headers());
+        apply(new Prepare(draft(TransactionMode.MESSAGE, POLICY, branch("01"))));
+        TransactionPolicy changed = new TransactionPolicy(1, 77, 88, 99, 1, 0, 0, POLICY.headers());
         apply(
                 new SubmitWithOptions(
-                        draft(Mode.MESSAGE, changed, branch("01")), new SubmitOptions(true, true)));
-        assertThat(now().terms())
+                        draft(TransactionMode.MESSAGE, changed, branch("01")), new SubmitOptions(true, true)));
+        assertThat(transaction().policy())
                 .extracting(
-                        Terms::timeoutMs, Terms::requestMs, Terms::retryMs, Terms::longestRetryMs)
-                .containsExactly(TERMS.timeoutMs(), 77L, 88L, 99L);
+                        TransactionPolicy::timeoutMs, TransactionPolicy::requestMs, TransactionPolicy::retryMs, TransactionPolicy::maxRetryMs)
+                .containsExactly(POLICY.timeoutMs(), 77L, 88L, 99L);
     }
 
     @Test
-    void aSagaGoesStepByStep() {
+    void sagaRunsItsStepsInOrder() {
         apply(new Submit(saga(branch("01"), branch("02", 0))));
         assertThat(calls).hasSize(1);
-        answer("01", Op.ACTION, CallResult.SUCCESS);
-        answer("02", Op.ACTION, CallResult.SUCCESS);
+        respond("01", BranchOperation.ACTION, CallResult.SUCCESS);
+        respond("02", BranchOperation.ACTION, CallResult.SUCCESS);
 
-        assertThat(now().status()).isEqualTo(Status.SUCCEEDED);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
         assertThat(calls).isEmpty();
-        assertThat(now().branches()).allMatch(branch -> branch.payload().isEmpty());
+        assertThat(transaction().branches()).allMatch(branch -> branch.payload().isEmpty());
     }
 
     @Test
-    void aFailedActionUndoesWhatWasCalledInReverse() {
+    void failedActionCompensatesCalledBranchesInReverse() {
         apply(new Submit(saga(branch("01"), branch("02", 0), branch("03", 1))));
-        answer("01", Op.ACTION, CallResult.SUCCESS);
-        answer("02", Op.ACTION, FAILURE);
-        answer("02", Op.COMPENSATE, CallResult.SUCCESS);
-        answer("01", Op.COMPENSATE, CallResult.SUCCESS);
+        respond("01", BranchOperation.ACTION, CallResult.SUCCESS);
+        respond("02", BranchOperation.ACTION, FAILURE);
+        respond("02", BranchOperation.COMPENSATE, CallResult.SUCCESS);
+        respond("01", BranchOperation.COMPENSATE, CallResult.SUCCESS);
 
-        assertThat(now().status()).isEqualTo(Status.FAILED);
-        assertThat(now().reason()).isEqualTo("branch 02 failed: sold out");
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.FAILED);
+        assertThat(transaction().reason()).isEqualTo("branch 02 failed: sold out");
         assertThat(calls).isEmpty();
     }
 
     @Test
-    void aCompensationWaitsForTheActionThatIsUnderWay() {
+    void compensationWaitsForTheActionInFlight() {
         apply(new Submit(saga(branch("01"), branch("02"))));
         BranchCall first = Objects.requireNonNull(calls.poll());
-        answer("02", Op.ACTION, FAILURE);
-        answer("02", Op.COMPENSATE, CallResult.SUCCESS);
+        respond("02", BranchOperation.ACTION, FAILURE);
+        respond("02", BranchOperation.COMPENSATE, CallResult.SUCCESS);
         assertThat(calls).isEmpty();
 
-        apply(new Answered(first.number(), first.leg(), first.attempt(), SILENCE));
-        answer("01", Op.COMPENSATE, CallResult.SUCCESS);
-        assertThat(now().status()).isEqualTo(Status.FAILED);
+        apply(new RecordResult(first.number(), first.leg(), first.attempt(), NO_RESPONSE));
+        respond("01", BranchOperation.COMPENSATE, CallResult.SUCCESS);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.FAILED);
     }
 
     @Test
-    void branchesKeepTheOrderThatIsGiven() {
+    void branchesFollowTheirDependencies() {
         apply(new Submit(saga(branch("01"), branch("02"), branch("03", 0, 1))));
-        answer("01", Op.ACTION, CallResult.SUCCESS);
+        respond("01", BranchOperation.ACTION, CallResult.SUCCESS);
         assertThat(calls).hasSize(1);
-        answer("02", Op.ACTION, CallResult.SUCCESS);
-        answer("03", Op.ACTION, FAILURE);
-        answer("03", Op.COMPENSATE, CallResult.SUCCESS);
+        respond("02", BranchOperation.ACTION, CallResult.SUCCESS);
+        respond("03", BranchOperation.ACTION, FAILURE);
+        respond("03", BranchOperation.COMPENSATE, CallResult.SUCCESS);
         assertThat(calls).hasSize(2);
     }
 
     @Test
-    void pausesDoubleAndTriesEndAtTheOperator() {
+    void backoffDoublesUntilTheCallIsParked() {
         apply(new Submit(saga(branch("01"))));
         int tries = 0;
-        while (!now().isParked()) {
-            answer("01", Op.ACTION, SILENCE);
+        while (!transaction().isParked()) {
+            respond("01", BranchOperation.ACTION, NO_RESPONSE);
             tries++;
-            pass(Math.max(0, Math.min(now().dueMs() - nowMs, 100_000)));
+            advanceTime(Math.max(0, Math.min(transaction().dueMs() - nowMs, 100_000)));
             // Also while the next try is under way.
-            assertThat(now().isHeldUp()).isTrue();
+            assertThat(transaction().isStalled()).isTrue();
         }
         // 1, 2, 4, 8, 8 … seconds, for a minute.
         assertThat(tries).isBetween(9, 12);
         assertThat(machine.nextDueMs()).isEqualTo(Long.MAX_VALUE);
-        assertThat(now().problem()).isEqualTo("nobody there");
+        assertThat(transaction().problem()).isEqualTo("nobody there");
 
-        apply(new Operate("g", new Operation(What.RETRY, "", "ann", "is back")));
-        answer("01", Op.ACTION, CallResult.SUCCESS);
-        assertThat(now().status()).isEqualTo(Status.SUCCEEDED);
-        assertThat(now().acts()).extracting("what").containsExactly("retry");
+        apply(new Operate("g", new OperatorRequest(OperatorAction.RETRY, "", "ann", "is back")));
+        respond("01", BranchOperation.ACTION, CallResult.SUCCESS);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
+        assertThat(transaction().auditEntries()).extracting("what").containsExactly("retry");
     }
 
     @Test
-    void tooManyTriesUndoASagaThatSaysSo() {
-        Terms limited = new Terms(0, 1_000, 1_000, 8_000, 60_000, 1, 0, new TreeMap<>());
-        apply(new Submit(draft(Mode.SAGA, limited, branch("01"))));
-        answer("01", Op.ACTION, SILENCE);
-        pass(2_000);
-        answer("01", Op.ACTION, SILENCE);
-        answer("01", Op.COMPENSATE, CallResult.SUCCESS);
-        assertThat(now().status()).isEqualTo(Status.FAILED);
+    void exceedingTheRetryLimitRollsBackASaga() {
+        TransactionPolicy limited = new TransactionPolicy(0, 1_000, 1_000, 8_000, 60_000, 1, 0, new TreeMap<>());
+        apply(new Submit(draft(TransactionMode.SAGA, limited, branch("01"))));
+        respond("01", BranchOperation.ACTION, NO_RESPONSE);
+        advanceTime(2_000);
+        respond("01", BranchOperation.ACTION, NO_RESPONSE);
+        respond("01", BranchOperation.COMPENSATE, CallResult.SUCCESS);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.FAILED);
     }
 
     @Test
-    void aLateAnswerMeansNothing() {
+    void staleResultIsIgnored() {
         apply(new Submit(saga(branch("01"))));
         BranchCall first = Objects.requireNonNull(calls.peek());
-        answer("01", Op.ACTION, SILENCE);
-        apply(new Answered(first.number(), first.leg(), first.attempt(), CallResult.SUCCESS));
-        assertThat(now().status()).isEqualTo(Status.SUBMITTED);
+        respond("01", BranchOperation.ACTION, NO_RESPONSE);
+        apply(new RecordResult(first.number(), first.leg(), first.attempt(), CallResult.SUCCESS));
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.SUBMITTED);
     }
 
     @Test
-    void whatWasReservedIsConfirmed() {
-        apply(new Prepare(draft(Mode.TCC, TERMS)));
+    void submitConfirmsReservedBranches() {
+        apply(new Prepare(draft(TransactionMode.TCC, POLICY)));
         apply(new Register("g", branch("01")));
         apply(new Register("g", branch("02")));
         apply(new Register("g", branch("02")));
-        apply(new Submit(draft(Mode.TCC, TERMS)));
-        answer("01", Op.CONFIRM, FAILURE);
-        answer("02", Op.CONFIRM, CallResult.SUCCESS);
-        assertThat(now().status()).isEqualTo(Status.SUBMITTED);
-        pass(2_000);
-        answer("01", Op.CONFIRM, CallResult.SUCCESS);
-        assertThat(now().status()).isEqualTo(Status.SUCCEEDED);
+        apply(new Submit(draft(TransactionMode.TCC, POLICY)));
+        respond("01", BranchOperation.CONFIRM, FAILURE);
+        respond("02", BranchOperation.CONFIRM, CallResult.SUCCESS);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.SUBMITTED);
+        advanceTime(2_000);
+        respond("01", BranchOperation.CONFIRM, CallResult.SUCCESS);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
     }
 
     @Test
-    void whatNobodyDecidesIsCancelled() {
-        apply(new Prepare(draft(Mode.XA, TERMS)));
+    void undecidedTransactionIsCancelledOnTimeout() {
+        apply(new Prepare(draft(TransactionMode.XA, POLICY)));
         apply(new Register("g", branch("01")));
         apply(new Register("g", branch("02")));
-        pass(10_000);
-        answer("02", Op.ROLLBACK, CallResult.SUCCESS);
-        answer("01", Op.ROLLBACK, CallResult.SUCCESS);
-        assertThat(now().status()).isEqualTo(Status.FAILED);
-        assertThat(apply(new Submit(draft(Mode.XA, TERMS)))).isInstanceOf(Conflict.class);
+        advanceTime(10_000);
+        respond("02", BranchOperation.ROLLBACK, CallResult.SUCCESS);
+        respond("01", BranchOperation.ROLLBACK, CallResult.SUCCESS);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.FAILED);
+        assertThat(apply(new Submit(draft(TransactionMode.XA, POLICY)))).isInstanceOf(Conflict.class);
         assertThat(apply(new Register("g", branch("03")))).isInstanceOf(Conflict.class);
     }
 
     @Test
     void aDecisionIsMadeOnce() {
-        apply(new Prepare(draft(Mode.TCC, TERMS)));
+        apply(new Prepare(draft(TransactionMode.TCC, POLICY)));
         apply(new Register("g", branch("01")));
-        assertThat(apply(new Submit(draft(Mode.TCC, TERMS)))).isInstanceOf(Done.class);
+        assertThat(apply(new Submit(draft(TransactionMode.TCC, POLICY)))).isInstanceOf(Done.class);
         assertThat(apply(new Abort("g", ""))).isInstanceOf(Conflict.class);
-        assertThat(apply(new Submit(draft(Mode.TCC, TERMS)))).isInstanceOf(Done.class);
+        assertThat(apply(new Submit(draft(TransactionMode.TCC, POLICY)))).isInstanceOf(Done.class);
         assertThat(calls).hasSize(1);
     }
 
     @Test
-    void theSenderOfAMessageIsAskedWhenItSaysNothing() {
-        apply(new Prepare(draft(Mode.MESSAGE, TERMS, branch("01"))));
-        pass(10_000);
-        answer("00", Op.CHECK, SILENCE);
-        pass(1_100);
-        answer("00", Op.CHECK, CallResult.SUCCESS);
-        answer("01", Op.ACTION, CallResult.SUCCESS);
-        assertThat(now().status()).isEqualTo(Status.SUCCEEDED);
+    void undecidedMessageIsCheckedWithItsSender() {
+        apply(new Prepare(draft(TransactionMode.MESSAGE, POLICY, branch("01"))));
+        advanceTime(10_000);
+        respond("00", BranchOperation.CHECK, NO_RESPONSE);
+        advanceTime(1_100);
+        respond("00", BranchOperation.CHECK, CallResult.SUCCESS);
+        respond("01", BranchOperation.ACTION, CallResult.SUCCESS);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
     }
 
     @Test
     void aMessageWhoseTransactionWasRolledBackIsNotSent() {
-        apply(new Prepare(draft(Mode.MESSAGE, TERMS, branch("01"))));
-        pass(10_000);
-        answer("00", Op.CHECK, FAILURE);
-        assertThat(now().status()).isEqualTo(Status.FAILED);
+        apply(new Prepare(draft(TransactionMode.MESSAGE, POLICY, branch("01"))));
+        advanceTime(10_000);
+        respond("00", BranchOperation.CHECK, FAILURE);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.FAILED);
         assertThat(calls).isEmpty();
     }
 
     @Test
-    void aMessageMayBeSentLater() {
-        Terms later = new Terms(10_000, 1_000, 1_000, 8_000, 60_000, 0, 5_000, new TreeMap<>());
-        apply(new Submit(draft(Mode.MESSAGE, later, branch("01"))));
+    void messageCanBeDelayed() {
+        TransactionPolicy later = new TransactionPolicy(10_000, 1_000, 1_000, 8_000, 60_000, 0, 5_000, new TreeMap<>());
+        apply(new Submit(draft(TransactionMode.MESSAGE, later, branch("01"))));
         assertThat(calls).isEmpty();
-        pass(5_000);
-        answer("01", Op.ACTION, CallResult.SUCCESS);
+        advanceTime(5_000);
+        respond("01", BranchOperation.ACTION, CallResult.SUCCESS);
     }
 
-    private static Branch step(String id, Leg.State state) {
-        return new Branch(id, "7 left", List.of(), Leg.to("").ended(state, 0, ""), Leg.to(""));
+    private static TransactionBranch step(String id, BranchLeg.State state) {
+        return new TransactionBranch(id, "7 left", List.of(), BranchLeg.to("").ended(state, 0, ""), BranchLeg.to(""));
     }
 
     @Test
-    void aWorkflowEndsAsItsProgramSays() {
-        apply(new Prepare(draft(Mode.WORKFLOW, TERMS)));
-        apply(new Register("g", step("01-action", Leg.State.SUCCEEDED)));
-        apply(new Register("g", step("01-action", Leg.State.FAILED)));
-        assertThat(now().branches()).hasSize(1);
-        assertThat(now().branches().getFirst().payload()).isEqualTo("7 left");
+    void workflowEndsWithTheReportedResult() {
+        apply(new Prepare(draft(TransactionMode.WORKFLOW, POLICY)));
+        apply(new Register("g", step("01-action", BranchLeg.State.SUCCEEDED)));
+        apply(new Register("g", step("01-action", BranchLeg.State.FAILED)));
+        assertThat(transaction().branches()).hasSize(1);
+        assertThat(transaction().branches().getFirst().payload()).isEqualTo("7 left");
 
-        assertThat(apply(new Submit(draft(Mode.WORKFLOW, TERMS)))).isInstanceOf(Conflict.class);
+        assertThat(apply(new Submit(draft(TransactionMode.WORKFLOW, POLICY)))).isInstanceOf(Conflict.class);
         assertThat(apply(new Abort("g", ""))).isInstanceOf(Conflict.class);
         assertThat(apply(new Finish("g", true, "paid"))).isInstanceOf(Done.class);
-        assertThat(now().status()).isEqualTo(Status.SUCCEEDED);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
         assertThat(apply(new Finish("g", true, "paid"))).isInstanceOf(Done.class);
         assertThat(apply(new Finish("g", false, ""))).isInstanceOf(Conflict.class);
         // Whoever asks again hears its result.
-        assertThat(apply(new Prepare(draft(Mode.WORKFLOW, TERMS)))).isEqualTo(new Done(now()));
-        assertThat(now().reason()).isEqualTo("paid");
+        assertThat(apply(new Prepare(draft(TransactionMode.WORKFLOW, POLICY)))).isEqualTo(new Done(transaction()));
+        assertThat(transaction().reason()).isEqualTo("paid");
         assertThat(machine.nextDueMs()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void theProgramOfAWorkflowIsAskedToGoOnWhenItFallsSilent() {
-        apply(new Prepare(draft(Mode.WORKFLOW, TERMS)));
-        pass(9_000);
-        apply(new Register("g", step("01-action", Leg.State.SUCCEEDED)));
-        pass(9_000);
+    void idleWorkflowIsResumed() {
+        apply(new Prepare(draft(TransactionMode.WORKFLOW, POLICY)));
+        advanceTime(9_000);
+        apply(new Register("g", step("01-action", BranchLeg.State.SUCCEEDED)));
+        advanceTime(9_000);
         assertThat(calls).isEmpty();
-        pass(1_000);
-        answer("00", Op.CHECK, SILENCE);
-        pass(1_100);
+        advanceTime(1_000);
+        respond("00", BranchOperation.CHECK, NO_RESPONSE);
+        advanceTime(1_100);
         // It answers when it has said what came of it; if it has not, it is asked again.
-        answer("00", Op.CHECK, CallResult.SUCCESS);
-        assertThat(now().status()).isEqualTo(Status.PREPARED);
-        pass(1_100);
+        respond("00", BranchOperation.CHECK, CallResult.SUCCESS);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.PREPARED);
+        advanceTime(1_100);
         apply(new Finish("g", false, "sold out"));
-        answer("00", Op.CHECK, FAILURE);
-        assertThat(now().status()).isEqualTo(Status.FAILED);
-        assertThat(now().reason()).isEqualTo("sold out");
+        respond("00", BranchOperation.CHECK, FAILURE);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.FAILED);
+        assertThat(transaction().reason()).isEqualTo("sold out");
         assertThat(calls).isEmpty();
     }
 
     @Test
-    void anOperatorSkipsWhatIsDoneByHand() {
+    void operatorSkipsAManuallyCompletedCall() {
         apply(new Submit(saga(branch("01"), branch("02", 0))));
-        Operation skip = new Operation(What.SKIP, "01", "ann", "paid in cash");
+        OperatorRequest skip = new OperatorRequest(OperatorAction.SKIP, "01", "ann", "paid in cash");
         assertThat(apply(new Operate("g", skip))).isInstanceOf(Conflict.class);
-        answer("01", Op.ACTION, SILENCE);
+        respond("01", BranchOperation.ACTION, NO_RESPONSE);
         assertThat(apply(new Operate("g", skip))).isInstanceOf(Done.class);
-        answer("02", Op.ACTION, CallResult.SUCCESS);
-        assertThat(now().status()).isEqualTo(Status.SUCCEEDED);
-        assertThat(now().acts().getFirst().reason()).isEqualTo("paid in cash");
+        respond("02", BranchOperation.ACTION, CallResult.SUCCESS);
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
+        assertThat(transaction().auditEntries().getFirst().reason()).isEqualTo("paid in cash");
     }
 
     @Test
-    void anOperatorUndoesASagaThatIsUnderWay() {
+    void operatorRollsBackARunningSaga() {
         apply(new Submit(saga(branch("01"), branch("02", 0))));
-        answer("01", Op.ACTION, CallResult.SUCCESS);
-        answer("02", Op.ACTION, SILENCE);
-        apply(new Operate("g", new Operation(What.COMPENSATE, "", "ann", "fraud")));
-        answer("02", Op.COMPENSATE, CallResult.SUCCESS);
-        answer("01", Op.COMPENSATE, CallResult.SUCCESS);
-        assertThat(now().reason()).isEqualTo("fraud");
+        respond("01", BranchOperation.ACTION, CallResult.SUCCESS);
+        respond("02", BranchOperation.ACTION, NO_RESPONSE);
+        apply(new Operate("g", new OperatorRequest(OperatorAction.COMPENSATE, "", "ann", "fraud")));
+        respond("02", BranchOperation.COMPENSATE, CallResult.SUCCESS);
+        respond("01", BranchOperation.COMPENSATE, CallResult.SUCCESS);
+        assertThat(transaction().reason()).isEqualTo("fraud");
     }
 
     @Test
-    void theNextLeaderFindsWhatIsOpen() {
+    void nextLeaderFindsPendingCalls() {
         apply(new Submit(saga(branch("01"), branch("02"))));
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         machine.snapshot(
@@ -368,12 +368,12 @@ class TransactionMachineTest {
                     part.get(bytes);
                     snapshot.writeBytes(bytes);
                 });
-        TransactionMachine next = new TransactionMachine(new TransactionView(), calls::add);
+        TransactionMachine next = new TransactionMachine(new GlobalTransactionView(), calls::add);
         next.restore(next.snapshotVersion(), ByteBuffer.wrap(snapshot.toByteArray()));
         assertThat(next.digest()).isEqualTo(machine.digest());
 
         ArrayDeque<BranchCall> open = new ArrayDeque<>();
-        next.open(
+        next.forEachPendingCall(
                 (call, wanted) -> {
                     assertThat(wanted).isTrue();
                     open.add(call);
@@ -382,12 +382,12 @@ class TransactionMachineTest {
     }
 
     @Test
-    void whatEndedLongAgoIsForgotten() {
+    void oldEndedTransactionsArePurged() {
         apply(new Submit(saga(branch("01"))));
-        answer("01", Op.ACTION, CallResult.SUCCESS);
-        apply(new Forget(10, nowMs));
-        assertThat(now().status()).isEqualTo(Status.SUCCEEDED);
-        apply(new Forget(0, nowMs));
+        respond("01", BranchOperation.ACTION, CallResult.SUCCESS);
+        apply(new Purge(10, nowMs));
+        assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
+        apply(new Purge(0, nowMs));
         assertThat(view.find("g")).isNull();
         assertThat(apply(new Abort("g", ""))).isInstanceOf(NotFound.class);
     }

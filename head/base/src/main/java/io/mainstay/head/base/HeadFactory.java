@@ -49,7 +49,7 @@ public interface HeadFactory {
     }
 
     /// Whether its clients need topics or transactions: where the node has no copy of those the head does not listen.
-    default boolean needsQueues() {
+    default boolean requiresDataReplica() {
         return false;
     }
 

@@ -3,14 +3,14 @@ package io.mainstay.head.dtm;
 import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
 
-import io.mainstay.head.dtm.DtmRoute.Need;
-import io.mainstay.transactions.api.Discrepancy;
-import io.mainstay.transactions.api.Report;
+import io.mainstay.head.dtm.DtmRoute.Permission;
+import io.mainstay.transactions.api.TransactionDiscrepancy;
+import io.mainstay.transactions.api.ReconciliationReport;
 import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.Transactions;
-import io.mainstay.transactions.api.Transactions.Operation;
-import io.mainstay.transactions.api.Transactions.What;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,18 +21,18 @@ import java.util.function.Supplier;
 /// The calls of dtm's HTTP API but for those that only look.
 final class DtmCalls {
 
-    private final Transactions transactions;
-    private final Decisions decisions;
+    private final GlobalTransactionCoordinator transactions;
+    private final DtmTransactionHandler handler;
     private final String version;
     private final Supplier<String> metrics;
 
     DtmCalls(
-            Transactions transactions,
-            Decisions decisions,
+            GlobalTransactionCoordinator transactions,
+            DtmTransactionHandler handler,
             String version,
             Supplier<String> metrics) {
         this.transactions = transactions;
-        this.decisions = decisions;
+        this.handler = handler;
         this.version = version;
         this.metrics = metrics;
     }
@@ -42,42 +42,42 @@ final class DtmCalls {
                 new DtmRoute(
                         GET,
                         "/api/ping",
-                        Need.NOTHING,
-                        request -> request.answer(Map.of("msg", "pong"))),
-                new DtmRoute(GET, "/api/metrics", Need.READ, this::metrics),
+                        Permission.NONE,
+                        request -> request.respond(Map.of("msg", "pong"))),
+                new DtmRoute(GET, "/api/metrics", Permission.READ, this::metrics),
                 new DtmRoute(
                         GET,
                         "/api/dtmsvr/version",
-                        Need.NOTHING,
-                        request -> request.answer(Map.of("version", version))),
-                new DtmRoute(GET, "/api/dtmsvr/newGid", Need.USE, decisions::newGid),
-                new DtmRoute(POST, "/api/dtmsvr/prepare", Need.USE, asked(decisions::prepare)),
-                new DtmRoute(POST, "/api/dtmsvr/submit", Need.USE, asked(decisions::submit)),
-                new DtmRoute(POST, "/api/dtmsvr/abort", Need.USE, asked(decisions::abort)),
+                        Permission.NONE,
+                        request -> request.respond(Map.of("version", version))),
+                new DtmRoute(GET, "/api/dtmsvr/newGid", Permission.USE, handler::newGid),
+                new DtmRoute(POST, "/api/dtmsvr/prepare", Permission.USE, withJsonBody(handler::prepare)),
+                new DtmRoute(POST, "/api/dtmsvr/submit", Permission.USE, withJsonBody(handler::submit)),
+                new DtmRoute(POST, "/api/dtmsvr/abort", Permission.USE, withJsonBody(handler::abort)),
                 new DtmRoute(
-                        POST, "/api/dtmsvr/registerBranch", Need.USE, asked(decisions::register)),
+                        POST, "/api/dtmsvr/registerBranch", Permission.USE, withJsonBody(handler::register)),
                 new DtmRoute(
-                        POST, "/api/dtmsvr/registerXaBranch", Need.USE, asked(decisions::register)),
+                        POST, "/api/dtmsvr/registerXaBranch", Permission.USE, withJsonBody(handler::register)),
                 new DtmRoute(
                         POST,
                         "/api/dtmsvr/registerTccBranch",
-                        Need.USE,
-                        asked(decisions::register)),
+                        Permission.USE,
+                        withJsonBody(handler::register)),
                 new DtmRoute(
                         POST,
-                        "/api/dtmsvr" + Workflows.PREPARE,
-                        Need.USE,
-                        asked(decisions::prepareWorkflow)),
-                new DtmRoute(POST, "/api/dtmsvr/report", Need.USE, this::report),
-                new DtmRoute(POST, "/api/dtmsvr/forceStop", Need.OPERATE, this::stop),
-                new DtmRoute(POST, "/api/dtmsvr/resetNextCronTime", Need.OPERATE, this::retry));
+                        "/api/dtmsvr" + DtmWorkflowHandler.PREPARE_PATH,
+                        Permission.USE,
+                        withJsonBody(handler::prepareWorkflow)),
+                new DtmRoute(POST, "/api/dtmsvr/report", Permission.USE, this::report),
+                new DtmRoute(POST, "/api/dtmsvr/forceStop", Permission.OPERATE, this::stop),
+                new DtmRoute(POST, "/api/dtmsvr/resetNextCronTime", Permission.OPERATE, this::retry));
     }
 
-    private static DtmRoute.Call asked(Decisions.Call call) {
+    private static DtmRoute.Call withJsonBody(DtmTransactionHandler.Operation call) {
         return request -> request.body(body -> call.run(request, body));
     }
 
-    private void metrics(DtmRequest request) {
+    private void metrics(DtmHttpExchange request) {
         request.http()
                 .response()
                 .putHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
@@ -85,37 +85,37 @@ final class DtmCalls {
     }
 
     /// Not of dtm: a service says what it has done, and hears where the log says something else.
-    private void report(DtmRequest request) {
+    private void report(DtmHttpExchange request) {
         request.body(
                 body -> {
-                    JsonFields fields = JsonFields.parse("the body", body);
-                    String service = fields.text("service");
+                    DtmJsonObject fields = DtmJsonObject.parse("the body", body);
+                    String service = fields.string("service");
                     if (!service.matches("(lb|http|https)://[^/\\s]{1,250}/?")) {
-                        throw new BadTransException(
+                        throw new InvalidDtmRequestException(
                                 "service is '%s', allowed: as addresses of its branches begin, lb://stock or http://host:8080"
                                         .formatted(service));
                     }
-                    List<Report.Row> rows = new ArrayList<>();
-                    for (String row : fields.texts("rows")) {
+                    List<ReconciliationReport.Row> rows = new ArrayList<>();
+                    for (String row : fields.strings("rows")) {
                         String[] parts = row.split(" ");
-                        if (parts.length != 3 || rows.size() == Report.MOST_ROWS) {
-                            throw new BadTransException(
+                        if (parts.length != 3 || rows.size() == ReconciliationReport.MAX_ROWS) {
+                            throw new InvalidDtmRequestException(
                                     "rows are at most %d texts 'gid branch op'"
-                                            .formatted(Report.MOST_ROWS));
+                                            .formatted(ReconciliationReport.MAX_ROWS));
                         }
-                        rows.add(new Report.Row(parts[0], parts[1], parts[2]));
+                        rows.add(new ReconciliationReport.Row(parts[0], parts[1], parts[2]));
                     }
-                    Report report =
-                            new Report(
+                    ReconciliationReport report =
+                            new ReconciliationReport(
                                     service,
-                                    fields.number("last_ms", TransactionLimits.LONGEST_MS),
-                                    fields.number("age_ms", TransactionLimits.LONGEST_MS),
+                                    fields.number("last_ms", TransactionLimits.MAX_DURATION_MS),
+                                    fields.number("age_ms", TransactionLimits.MAX_DURATION_MS),
                                     rows);
-                    transactions.compare(
+                    transactions.reconcile(
                             report,
                             request.onLoop(
                                     found ->
-                                            request.answer(
+                                            request.respond(
                                                     Map.of(
                                                             "found",
                                                             found.stream()
@@ -124,40 +124,40 @@ final class DtmCalls {
                 });
     }
 
-    private static Map<String, Object> fields(Discrepancy found) {
+    private static Map<String, Object> fields(TransactionDiscrepancy found) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("gid", found.gid());
         fields.put("branch", found.branch());
-        fields.put("what", found.what());
+        fields.put("what", found.description());
         return fields;
     }
 
-    private void stop(DtmRequest request) {
-        operate(request, What.STOP);
+    private void stop(DtmHttpExchange request) {
+        operate(request, OperatorAction.STOP);
     }
 
-    private void retry(DtmRequest request) {
-        operate(request, What.RETRY);
+    private void retry(DtmHttpExchange request) {
+        operate(request, OperatorAction.RETRY);
     }
 
-    private void operate(DtmRequest request, What what) {
+    private void operate(DtmHttpExchange request, OperatorAction action) {
         request.body(
                 body -> {
-                    JsonFields fields = JsonFields.parse("the body", body);
-                    Operation operation =
-                            new Operation(
-                                    what,
+                    DtmJsonObject fields = DtmJsonObject.parse("the body", body);
+                    OperatorRequest operatorRequest =
+                            new OperatorRequest(
+                                    action,
                                     "",
                                     request.principal().shown(),
-                                    fields.text("rollback_reason"));
+                                    fields.string("rollback_reason"));
                     transactions.operate(
-                            fields.text("gid"),
-                            operation,
-                            request.onLoop(outcome -> operated(request, outcome)));
+                            fields.string("gid"),
+                            operatorRequest,
+                            request.onLoop(outcome -> onOperated(request, outcome)));
                 });
     }
 
-    private static void operated(DtmRequest request, TransactionOutcome outcome) {
-        request.outcome(outcome, _ -> request.succeed());
+    private static void onOperated(DtmHttpExchange request, TransactionOutcome outcome) {
+        request.onOutcome(outcome, _ -> request.succeed());
     }
 }

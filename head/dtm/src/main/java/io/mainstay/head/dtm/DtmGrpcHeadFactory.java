@@ -9,7 +9,7 @@ import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeys;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;
-import io.mainstay.transactions.api.Transactions;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServer;
@@ -43,16 +43,16 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean needsQueues() {
+    public boolean requiresDataReplica() {
         return true;
     }
 
     @Override
     public Head start(HeadContext context) throws IOException {
         Messaging messaging = context.services().get(Messaging.class);
-        Transactions transactions = context.services().get(Transactions.class);
-        QueueRights rights =
-                new QueueRights(context.authenticator(), () -> messaging.topology().view());
+        GlobalTransactionCoordinator transactions = context.services().get(GlobalTransactionCoordinator.class);
+        QueueBranchAuthorizer authorizer =
+                new QueueBranchAuthorizer(context.authenticator(), () -> messaging.topology().view());
         int port = PORT.port(context.settings());
         HttpServerOptions options =
                 new HttpServerOptions()
@@ -72,10 +72,10 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
                                     .setCertPath(tls.certificate().toString())
                                     .setKeyPath(tls.key().toString()));
         }
-        GrpcDoor door =
-                new GrpcDoor(
-                        new Decisions(transactions, rights),
-                        new TopicCalls(transactions.topics(), rights),
+        DtmGrpcRouter router =
+                new DtmGrpcRouter(
+                        new DtmTransactionHandler(transactions, authorizer),
+                        new MessageTopicCalls(transactions.topics(), authorizer),
                         context.authenticator(),
                         context.settings().intValue(WebServerConfig.BODY_MAX_BYTES.key()));
         try {
@@ -83,7 +83,7 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
                     context.services()
                             .get(Vertx.class)
                             .createHttpServer(options)
-                            .requestHandler(door)
+                            .requestHandler(router)
                             .listen()
                             .toCompletionStage()
                             .toCompletableFuture()

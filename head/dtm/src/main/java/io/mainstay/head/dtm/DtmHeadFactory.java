@@ -14,7 +14,7 @@ import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.transactions.api.BranchCaller;
-import io.mainstay.transactions.api.Transactions;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.vertx.core.Vertx;
 
 import java.io.IOException;
@@ -48,15 +48,15 @@ public final class DtmHeadFactory implements HeadFactory {
     @Override
     public void prepare(HeadContext context) {
         Vertx vertx = context.services().get(Vertx.class);
-        HttpBranches branches =
-                new HttpBranches(
+        HttpBranchCaller branches =
+                new HttpBranchCaller(
                         vertx,
                         ConnectRule.of(context, TARGETS),
-                        new Instances(context.services().get(ServiceRegistry.class)),
-                        new HostNames(vertx, context.platform().clock()));
+                        new BranchLoadBalancer(context.services().get(ServiceRegistry.class)),
+                        new CachingHostResolver(vertx, context.platform().clock()));
         context.parts().accept(branches);
-        BranchCaller http = untilStop(context, branches);
-        Transactions transactions = context.services().get(Transactions.class);
+        BranchCaller http = stopOnShutdown(context, branches);
+        GlobalTransactionCoordinator transactions = context.services().get(GlobalTransactionCoordinator.class);
         for (String scheme :
                 List.of(
                         "http",
@@ -66,19 +66,19 @@ public final class DtmHeadFactory implements HeadFactory {
                         "jsonrpc+https",
                         "jsonrpc+lb",
                         "grpc")) {
-            transactions.serve(scheme, http);
+            transactions.registerCaller(scheme, http);
         }
-        QueueBranches queues = new QueueBranches(vertx, context.services().get(Messaging.class));
+        QueueBranchCaller queues = new QueueBranchCaller(vertx, context.services().get(Messaging.class));
         context.parts().accept(queues);
-        BranchCaller messages = untilStop(context, queues);
-        transactions.serve(QueueAddress.SCHEME, messages);
-        transactions.serve(QueueAddress.MESSAGE_SCHEME, messages);
-        context.services().register(HalfMessageStore.class, new HeldBranches(transactions));
+        BranchCaller messages = stopOnShutdown(context, queues);
+        transactions.registerCaller(QueueAddress.SCHEME, messages);
+        transactions.registerCaller(QueueAddress.MESSAGE_SCHEME, messages);
+        context.services().register(HalfMessageStore.class, new HalfMessageTransactions(transactions));
     }
 
     /// Parts are closed in reverse order, so the result is closed before `caller`.
-    private static BranchCaller untilStop(HeadContext context, BranchCaller caller) {
-        StoppableCaller stoppable = new StoppableCaller(caller);
+    private static BranchCaller stopOnShutdown(HeadContext context, BranchCaller caller) {
+        StoppableBranchCaller stoppable = new StoppableBranchCaller(caller);
         context.parts().accept(stoppable);
         return stoppable;
     }
@@ -89,31 +89,31 @@ public final class DtmHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean needsQueues() {
+    public boolean requiresDataReplica() {
         return true;
     }
 
     @Override
     public Head start(HeadContext context) throws IOException {
-        Transactions transactions = context.services().get(Transactions.class);
+        GlobalTransactionCoordinator transactions = context.services().get(GlobalTransactionCoordinator.class);
         NodeStatus node = context.services().get(NodeStatus.class);
         List<DtmRoute> routes = new ArrayList<>();
         Messaging messaging = context.services().get(Messaging.class);
-        QueueRights rights =
-                new QueueRights(context.authenticator(), () -> messaging.topology().view());
-        Decisions decisions = new Decisions(transactions, rights);
+        QueueBranchAuthorizer authorizer =
+                new QueueBranchAuthorizer(context.authenticator(), () -> messaging.topology().view());
+        DtmTransactionHandler handler = new DtmTransactionHandler(transactions, authorizer);
         routes.addAll(
-                new DtmCalls(transactions, decisions, context.node().version(), node::metrics)
+                new DtmCalls(transactions, handler, context.node().version(), node::metrics)
                         .routes());
-        routes.addAll(new JsonRpcCalls(decisions.calls()).routes());
-        routes.addAll(new DtmQueries(transactions, context.platform().clock()).routes());
-        routes.addAll(new TopicCalls(transactions.topics(), rights).routes());
+        routes.addAll(new JsonRpcCalls(handler.operations()).routes());
+        routes.addAll(new DtmQueryCalls(transactions, context.platform().clock()).routes());
+        routes.addAll(new MessageTopicCalls(transactions.topics(), authorizer).routes());
         WebServerConfig web = WebServerConfig.of(context, PORT);
         WebServer server =
                 WebServer.start(
                         context.services().get(Vertx.class),
                         web,
-                        new DtmDoor(routes, context.authenticator(), context.loopback(), web));
+                        new DtmRouter(routes, context.authenticator(), context.loopback(), web));
         return new DtmHead(server, web.endpoint(server.port()));
     }
 }

@@ -1,10 +1,10 @@
 package io.mainstay.head.dtm;
 
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.Leg;
-import io.mainstay.transactions.api.Mode;
-import io.mainstay.transactions.api.Op;
-import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.BranchOperation;
+import io.mainstay.transactions.api.TransactionStatus;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ final class DtmNames {
 
     private DtmNames() {}
 
-    static String of(Mode mode) {
+    static String of(TransactionMode mode) {
         return switch (mode) {
             case SAGA, STATE_MACHINE -> "saga";
             case TCC -> "tcc";
@@ -26,20 +26,20 @@ final class DtmNames {
     }
 
     /// `null` if there is none.
-    static @Nullable Mode mode(String word) {
-        for (Mode mode : Mode.values()) {
-            if (of(mode).equals(word)) {
+    static @Nullable TransactionMode mode(String name) {
+        for (TransactionMode mode : TransactionMode.values()) {
+            if (of(mode).equals(name)) {
                 return mode;
             }
         }
         return null;
     }
 
-    static String of(Op op) {
-        return op == Op.CHECK ? "msg" : op.name().toLowerCase(Locale.ROOT);
+    static String of(BranchOperation op) {
+        return op == BranchOperation.CHECK ? "msg" : op.name().toLowerCase(Locale.ROOT);
     }
 
-    static String of(Status status) {
+    static String of(TransactionStatus status) {
         return switch (status) {
             case PREPARED -> "prepared";
             case SUBMITTED -> "submitted";
@@ -49,7 +49,7 @@ final class DtmNames {
         };
     }
 
-    static String of(Leg leg) {
+    static String of(BranchLeg leg) {
         return switch (leg.state()) {
             case WAITING, CALLED, PAUSED, PARKED -> "prepared";
             case SUCCEEDED, SKIPPED -> "succeed";
@@ -58,7 +58,7 @@ final class DtmNames {
     }
 
     /// Whether a filter of `/all` lets it through; an empty word does.
-    static boolean fits(GlobalTransaction each, String status, String type) {
+    static boolean matchesFilter(GlobalTransaction each, String status, String type) {
         return (status.isEmpty() || of(each.status()).equals(status))
                 && (type.isEmpty() || of(each.mode()).equals(type));
     }

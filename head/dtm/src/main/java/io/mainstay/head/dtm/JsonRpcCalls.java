@@ -3,7 +3,7 @@ package io.mainstay.head.dtm;
 import static io.vertx.core.http.HttpMethod.POST;
 
 import io.mainstay.head.base.Principal;
-import io.mainstay.head.dtm.DtmRoute.Need;
+import io.mainstay.head.dtm.DtmRoute.Permission;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,49 +13,49 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /// dtm's API by JSON-RPC 2.0: the same questions, as parameters of a method.
-record JsonRpcCalls(Map<String, Decisions.Call> methods) {
+record JsonRpcCalls(Map<String, DtmTransactionHandler.Operation> methods) {
 
-    private static final int NO_JSON = -32700;
-    private static final int NO_REQUEST = -32600;
-    private static final int NO_METHOD = -32601;
-    private static final int BAD_PARAMS = -32602;
-    private static final int FAULT = -32603;
+    private static final int PARSE_ERROR = -32700;
+    private static final int INVALID_REQUEST = -32600;
+    private static final int METHOD_NOT_FOUND = -32601;
+    private static final int INVALID_PARAMS = -32602;
+    private static final int INTERNAL_ERROR = -32603;
 
     List<DtmRoute> routes() {
         return List.of(
                 new DtmRoute(
                         POST,
                         "/api/json-rpc",
-                        Need.USE,
+                        Permission.USE,
                         request -> request.body(body -> call(request, body))));
     }
 
-    private void call(DtmRequest request, byte[] body) {
-        JsonFields question;
+    private void call(DtmHttpExchange request, byte[] body) {
+        DtmJsonObject rpc;
         try {
-            question = JsonFields.parse("the body", body);
-        } catch (BadTransException noJson) {
-            answer(request, null, error(NO_JSON, String.valueOf(noJson.getMessage())));
+            rpc = DtmJsonObject.parse("the body", body);
+        } catch (InvalidDtmRequestException malformed) {
+            sendResponse(request, null, error(PARSE_ERROR, String.valueOf(malformed.getMessage())));
             return;
         }
-        Object id = question.plain("id");
+        Object id = rpc.scalar("id");
         try {
-            if (id == null || !question.text("jsonrpc").equals("2.0")) {
-                answer(
+            if (id == null || !rpc.string("jsonrpc").equals("2.0")) {
+                sendResponse(
                         request,
                         id,
-                        error(NO_REQUEST, "it has no id, or its jsonrpc is not \"2.0\""));
+                        error(INVALID_REQUEST, "it has no id, or its jsonrpc is not \"2.0\""));
                 return;
             }
-            String name = question.text("method");
-            Decisions.Call method = methods.get(name);
+            String name = rpc.string("method");
+            DtmTransactionHandler.Operation method = methods.get(name);
             if (method == null) {
-                answer(request, id, error(NO_METHOD, "there is no method '%s'".formatted(name)));
+                sendResponse(request, id, error(METHOD_NOT_FOUND, "there is no method '%s'".formatted(name)));
                 return;
             }
-            method.run(new RpcCaller(request, id), question.fields("params").bytes());
-        } catch (BadTransException bad) {
-            answer(request, id, error(BAD_PARAMS, String.valueOf(bad.getMessage())));
+            method.run(new JsonRpcExchange(request, id), rpc.fields("params").bytes());
+        } catch (InvalidDtmRequestException invalid) {
+            sendResponse(request, id, error(INVALID_PARAMS, String.valueOf(invalid.getMessage())));
         }
     }
 
@@ -64,16 +64,16 @@ record JsonRpcCalls(Map<String, Decisions.Call> methods) {
     }
 
     /// @param id of the question, `null` if it cannot be told
-    private static void answer(
-            DtmRequest request, @Nullable Object id, Map<String, Object> outcome) {
-        Map<String, Object> answer = new LinkedHashMap<>();
-        answer.put("jsonrpc", "2.0");
-        answer.put("id", id);
-        answer.putAll(outcome);
-        request.answer(answer);
+    private static void sendResponse(
+            DtmHttpExchange request, @Nullable Object id, Map<String, Object> outcome) {
+        Map<String, Object> response = new LinkedHashMap<>();
+        response.put("jsonrpc", "2.0");
+        response.put("id", id);
+        response.putAll(outcome);
+        request.respond(response);
     }
 
-    private record RpcCaller(DtmRequest request, Object id) implements Caller {
+    private record JsonRpcExchange(DtmHttpExchange request, Object id) implements DtmExchange {
 
         @Override
         public Principal principal() {
@@ -81,30 +81,30 @@ record JsonRpcCalls(Map<String, Decisions.Call> methods) {
         }
 
         @Override
-        public Protocol protocol() {
-            return Protocol.JSON_RPC;
+        public BranchProtocol protocol() {
+            return BranchProtocol.JSON_RPC;
         }
 
         @Override
-        public <T> Consumer<T> onLoop(Consumer<T> then) {
-            return request.onLoop(then);
+        public <T> Consumer<T> onLoop(Consumer<T> callback) {
+            return request.onLoop(callback);
         }
 
         @Override
-        public void answer(Map<String, Object> value) {
-            JsonRpcCalls.answer(request, id, Map.of("result", value));
+        public void respond(Map<String, Object> value) {
+            JsonRpcCalls.sendResponse(request, id, Map.of("result", value));
         }
 
         @Override
-        public void result(int status, String result, String message) {
+        public void respondWithError(int status, String result, String message) {
             int code =
                     switch (status) {
-                        case 400 -> BAD_PARAMS;
-                        case 409 -> JsonRpcSpeech.FAILURE;
-                        case 425 -> JsonRpcSpeech.ONGOING;
-                        default -> FAULT;
+                        case 400 -> INVALID_PARAMS;
+                        case 409 -> JsonRpcBranchCodec.FAILURE;
+                        case 425 -> JsonRpcBranchCodec.ONGOING;
+                        default -> INTERNAL_ERROR;
                     };
-            JsonRpcCalls.answer(request, id, error(code, message));
+            JsonRpcCalls.sendResponse(request, id, error(code, message));
         }
     }
 }

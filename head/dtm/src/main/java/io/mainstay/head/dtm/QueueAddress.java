@@ -14,16 +14,16 @@ record QueueAddress(String vhost, String exchange, String routingKey) {
     /// The payload is a whole message with its properties, see [HeldBranches].
     static final String MESSAGE_SCHEME = "message";
 
-    private static final String MIDDLE = "://";
+    private static final String SCHEME_SEPARATOR = "://";
     private static final String VHOST = "vhost=";
 
-    static boolean is(String target) {
-        return target.startsWith(SCHEME + MIDDLE) || target.startsWith(MESSAGE_SCHEME + MIDDLE);
+    static boolean isQueueAddress(String target) {
+        return target.startsWith(SCHEME + SCHEME_SEPARATOR) || target.startsWith(MESSAGE_SCHEME + SCHEME_SEPARATOR);
     }
 
     /// @throws IllegalArgumentException if it is none; its message is a sentence
-    static QueueAddress of(String target) {
-        String rest = target.substring(target.indexOf(MIDDLE) + MIDDLE.length());
+    static QueueAddress parse(String target) {
+        String rest = target.substring(target.indexOf(SCHEME_SEPARATOR) + SCHEME_SEPARATOR.length());
         int query = rest.indexOf('?');
         String path = query < 0 ? rest : rest.substring(0, query);
         String vhost = query < 0 ? "" : rest.substring(query + 1);
@@ -34,34 +34,34 @@ record QueueAddress(String vhost, String exchange, String routingKey) {
                             .formatted(target));
         }
         return new QueueAddress(
-                vhost.isEmpty() ? "/" : decoded(vhost.substring(VHOST.length())),
-                decoded(path.substring(0, slash)),
-                decoded(path.substring(slash + 1)));
+                vhost.isEmpty() ? "/" : percentDecode(vhost.substring(VHOST.length())),
+                percentDecode(path.substring(0, slash)),
+                percentDecode(path.substring(slash + 1)));
     }
 
-    private static String decoded(String text) {
+    private static String percentDecode(String text) {
         // A plus stands for itself: this is no form.
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
-    private static String encoded(String text) {
+    private static String percentEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /// As [#of] reads it.
-    String as(String scheme) {
+    String format(String scheme) {
         return scheme
-                + MIDDLE
-                + encoded(exchange)
+                + SCHEME_SEPARATOR
+                + percentEncode(exchange)
                 + "/"
-                + encoded(routingKey)
+                + percentEncode(routingKey)
                 + "?"
                 + VHOST
-                + encoded(vhost);
+                + percentEncode(vhost);
     }
 
     /// For people.
-    String shown() {
+    String describe() {
         return exchange.isEmpty()
                 ? "queue '%s' of virtual host '%s'".formatted(routingKey, vhost)
                 : "exchange '%s' of virtual host '%s' with routing key '%s'"

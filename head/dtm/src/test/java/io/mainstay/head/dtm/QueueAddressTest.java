@@ -9,21 +9,21 @@ class QueueAddressTest {
 
     @Test
     void namesAnExchangeOrAQueue() {
-        assertThat(QueueAddress.of("queue://orders/new.eu?vhost=shop"))
+        assertThat(QueueAddress.parse("queue://orders/new.eu?vhost=shop"))
                 .isEqualTo(new QueueAddress("shop", "orders", "new.eu"));
-        assertThat(QueueAddress.of("queue:///notify"))
+        assertThat(QueueAddress.parse("queue:///notify"))
                 .isEqualTo(new QueueAddress("/", "", "notify"));
-        assertThat(QueueAddress.of("queue://a%2Fb/c+d/%C3%A9?vhost=%2F"))
+        assertThat(QueueAddress.parse("queue://a%2Fb/c+d/%C3%A9?vhost=%2F"))
                 .isEqualTo(new QueueAddress("/", "a/b", "c+d/é"));
     }
 
     @Test
-    void saysWhatItShouldBe() {
+    void errorShowsTheExpectedFormat() {
         for (String wrong : new String[] {"queue://orders", "queue://orders/new?host=shop"}) {
-            assertThatThrownBy(() -> QueueAddress.of(wrong))
+            assertThatThrownBy(() -> QueueAddress.parse(wrong))
                     .hasMessageContaining("queue://exchange/routing-key?vhost=name");
         }
-        assertThatThrownBy(() -> QueueAddress.of("queue:///%zz"))
+        assertThatThrownBy(() -> QueueAddress.parse("queue:///%zz"))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

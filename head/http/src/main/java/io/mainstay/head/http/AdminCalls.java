@@ -13,7 +13,7 @@ import io.mainstay.head.web.RateBook;
 import io.mainstay.head.web.RouteTable;
 import io.mainstay.head.web.RouteTable.Found;
 import io.mainstay.head.web.WebServerConfig;
-import io.mainstay.transactions.api.Transactions;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -77,7 +77,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         all.addAll(new AccessCalls(services).routes());
         all.addAll(new RegistryCalls(services.registry(), events).routes());
         all.addAll(new SubscriberCalls(services.push()).routes());
-        Transactions transactions = services.transactions();
+        GlobalTransactionCoordinator transactions = services.transactions();
         all.addAll(new TransactionCalls(transactions).routes());
         all.addAll(new JobCalls(transactions == null ? null : transactions.jobs()).routes());
         MessagingDoor messaging = new MessagingDoor(services.messaging());

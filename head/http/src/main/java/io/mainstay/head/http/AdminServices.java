@@ -14,7 +14,7 @@ import io.mainstay.messaging.api.Messaging;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
-import io.mainstay.transactions.api.Transactions;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +58,7 @@ public record AdminServices(
         @Nullable PublicUrl publicUrl,
         @Nullable Gateway gateway,
         @Nullable NodeBackup backup,
-        @Nullable Transactions transactions,
+        @Nullable GlobalTransactionCoordinator transactions,
         @Nullable TopicStore logs,
         @Nullable ConsumerGroupAdmin groups,
         @Nullable ClusterStatus cluster,

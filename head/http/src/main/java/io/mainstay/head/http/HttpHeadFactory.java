@@ -25,7 +25,7 @@ import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
-import io.mainstay.transactions.api.Transactions;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.vertx.core.Vertx;
 
 import org.jspecify.annotations.Nullable;
@@ -98,7 +98,7 @@ public final class HttpHeadFactory implements HeadFactory {
                         publicUrl,
                         services.find(Gateway.class).orElse(null),
                         services.find(NodeBackup.class).orElse(null),
-                        services.find(Transactions.class).orElse(null),
+                        services.find(GlobalTransactionCoordinator.class).orElse(null),
                         services.find(TopicStore.class).orElse(null),
                         services.find(ConsumerGroupAdmin.class).orElse(null),
                         services.find(ClusterStatus.class).orElse(null),

@@ -1,8 +1,8 @@
 package io.mainstay.head.http;
 
-import io.mainstay.transactions.api.Job;
+import io.mainstay.transactions.api.ScheduledJob;
 import io.mainstay.transactions.api.JobOutcome;
-import io.mainstay.transactions.api.Jobs;
+import io.mainstay.transactions.api.JobScheduler;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -15,12 +15,12 @@ import java.util.Map;
 /// `/api/v1/jobs`: calls to services at set times.
 ///
 /// @param jobs `null`: this node has none
-record JobCalls(@Nullable Jobs jobs) {
+record JobCalls(@Nullable JobScheduler jobs) {
 
     private static final int BODY_BYTES = 256 << 10;
 
     private interface Served {
-        void run(Jobs jobs, AdminRequest request) throws BadRequestException;
+        void run(JobScheduler jobs, AdminRequest request) throws BadRequestException;
     }
 
     List<Route> routes() {
@@ -44,18 +44,18 @@ record JobCalls(@Nullable Jobs jobs) {
                 });
     }
 
-    private static void list(Jobs served, AdminRequest request) {
+    private static void list(JobScheduler served, AdminRequest request) {
         request.answer(200, Map.of("items", served.all().stream().map(JobCalls::fields).toList()));
     }
 
-    private static Map<String, @Nullable Object> fields(Job job) {
+    private static Map<String, @Nullable Object> fields(ScheduledJob job) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("name", job.name());
         fields.put("schedule", job.schedule());
         fields.put("zone", job.zone());
         fields.put("target", job.target());
         fields.put("payload", job.payload());
-        fields.put("next", job.nextMs() == Job.NEVER ? null : text(job.nextMs()));
+        fields.put("next", job.nextMs() == ScheduledJob.NEVER ? null : text(job.nextMs()));
         fields.put("last", job.lastMs() == 0 ? null : text(job.lastMs()));
         fields.put("lastTransaction", job.lastGid());
         return fields;
@@ -65,19 +65,19 @@ record JobCalls(@Nullable Jobs jobs) {
         return Instant.ofEpochMilli(unixMs).toString();
     }
 
-    private static void put(Jobs served, AdminRequest request) {
+    private static void put(JobScheduler served, AdminRequest request) {
         request.body(
                 BODY_BYTES,
                 body -> {
-                    Job wish =
-                            new Job(
+                    ScheduledJob wish =
+                            new ScheduledJob(
                                     request.name(0),
                                     body.neededText("schedule"),
                                     body.text("zone", "UTC"),
                                     body.neededText("target"),
                                     body.text("payload", "{}"),
                                     request.principal().name(),
-                                    Job.NEVER,
+                                    ScheduledJob.NEVER,
                                     0,
                                     "");
                     body.noOthers();
@@ -86,7 +86,7 @@ record JobCalls(@Nullable Jobs jobs) {
                 });
     }
 
-    private static void remove(Jobs served, AdminRequest request) {
+    private static void remove(JobScheduler served, AdminRequest request) {
         change(request, "job " + request.name(0) + " is removed");
         served.remove(request.name(0), request.onLoop(outcome -> answer(request, outcome)));
     }
@@ -100,7 +100,7 @@ record JobCalls(@Nullable Jobs jobs) {
             case JobOutcome.Done _ -> request.answer(200, Map.of("name", request.name(0)));
             case JobOutcome.NotFound _ ->
                     request.error(404, "no-job", "there is no job '" + request.name(0) + "'", "");
-            case JobOutcome.Refused(boolean passing, String why) ->
+            case JobOutcome.Rejected(boolean passing, String why) ->
                     request.error(passing ? 503 : 400, "refused", why, "");
             case JobOutcome.Unknown(String why) ->
                     request.error(503, "UNKNOWN", why, "the same call again");

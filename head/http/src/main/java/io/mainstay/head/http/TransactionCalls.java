@@ -1,13 +1,13 @@
 package io.mainstay.head.http;
 
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.api.TransactionKind;
 import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.Transactions;
-import io.mainstay.transactions.api.Transactions.Operation;
-import io.mainstay.transactions.api.Transactions.Position;
-import io.mainstay.transactions.api.Transactions.What;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -28,14 +28,14 @@ final class TransactionCalls {
     private static final int MAX_BODY_BYTES = 16 << 10;
     private static final int MAX_REASON = 500;
 
-    private final @Nullable Transactions transactions;
+    private final @Nullable GlobalTransactionCoordinator transactions;
 
-    TransactionCalls(@Nullable Transactions transactions) {
+    TransactionCalls(@Nullable GlobalTransactionCoordinator transactions) {
         this.transactions = transactions;
     }
 
     private interface Served {
-        void run(Transactions transactions, AdminRequest request) throws BadRequestException;
+        void run(GlobalTransactionCoordinator transactions, AdminRequest request) throws BadRequestException;
     }
 
     List<Route> routes() {
@@ -48,13 +48,13 @@ final class TransactionCalls {
                         TransactionCalls::differences),
                 route(HttpMethod.GET, "", Right.READ, this::list),
                 route(HttpMethod.GET, "/{gid}", Right.READ, this::show),
-                operation(What.RETRY),
-                operation(What.COMPENSATE),
-                operation(What.SKIP),
-                operation(What.STOP));
+                operation(OperatorAction.RETRY),
+                operation(OperatorAction.COMPENSATE),
+                operation(OperatorAction.SKIP),
+                operation(OperatorAction.STOP));
     }
 
-    private Route operation(What what) {
+    private Route operation(OperatorAction what) {
         return route(
                 HttpMethod.POST,
                 "/{gid}/" + TransactionJson.word(what),
@@ -80,9 +80,9 @@ final class TransactionCalls {
                 });
     }
 
-    private void list(Transactions served, AdminRequest request) throws BadRequestException {
+    private void list(GlobalTransactionCoordinator served, AdminRequest request) throws BadRequestException {
         Predicate<GlobalTransaction> wanted = any -> true;
-        Status status = one(request, "status", Status.values());
+        TransactionStatus status = one(request, "status", TransactionStatus.values());
         if (status != null) {
             wanted = wanted.and(each -> each.status() == status);
         }
@@ -109,7 +109,7 @@ final class TransactionCalls {
         request.answer(200, fields);
     }
 
-    private static void differences(Transactions served, AdminRequest request) {
+    private static void differences(GlobalTransactionCoordinator served, AdminRequest request) {
         request.answer(
                 200,
                 Map.of(
@@ -121,14 +121,14 @@ final class TransactionCalls {
                                                         "service", each.service(),
                                                         "gid", each.gid(),
                                                         "branch", each.branch(),
-                                                        "what", each.what()))
+                                                        "what", each.description()))
                                 .toList()));
     }
 
     /// What people look for, beside a status.
     private enum State {
         OPEN(each -> !each.hasEnded()),
-        HELD_UP(GlobalTransaction::isHeldUp),
+        HELD_UP(GlobalTransaction::isStalled),
         PARKED(GlobalTransaction::isParked);
 
         private final Predicate<GlobalTransaction> test;
@@ -180,7 +180,7 @@ final class TransactionCalls {
         }
     }
 
-    private void show(Transactions served, AdminRequest request) {
+    private void show(GlobalTransactionCoordinator served, AdminRequest request) {
         Optional<GlobalTransaction> found = served.find(request.name(0));
         if (found.isEmpty()) {
             none(request);
@@ -197,15 +197,15 @@ final class TransactionCalls {
                 "");
     }
 
-    private void operate(Transactions served, AdminRequest request, What what) {
+    private void operate(GlobalTransactionCoordinator served, AdminRequest request, OperatorAction what) {
         request.body(
                 MAX_BODY_BYTES,
                 body -> {
                     String reason =
-                            what == What.RETRY
+                            what == OperatorAction.RETRY
                                     ? body.text("reason", "")
                                     : body.neededText("reason");
-                    String branch = what == What.SKIP ? body.neededText("branch") : "";
+                    String branch = what == OperatorAction.SKIP ? body.neededText("branch") : "";
                     body.noOthers();
                     if (reason.length() > MAX_REASON) {
                         throw new BadRequestException(
@@ -216,7 +216,7 @@ final class TransactionCalls {
                     String user = request.principal().shown();
                     served.operate(
                             request.name(0),
-                            new Operation(what, branch, user, reason),
+                            new OperatorRequest(what, branch, user, reason),
                             request.onLoop(
                                     outcome -> {
                                         Audit.note(
@@ -237,7 +237,7 @@ final class TransactionCalls {
             case TransactionOutcome.NotFound() -> none(request);
             case TransactionOutcome.Conflict(var _, String why) ->
                     request.error(409, "status", why, "");
-            case TransactionOutcome.Refused(var reason, String why) ->
+            case TransactionOutcome.Rejected(var reason, String why) ->
                     request.error(
                             reason == TransactionOutcome.Reason.INVALID ? 400 : 503,
                             "refused",

@@ -1,10 +1,10 @@
 package io.mainstay.head.http;
 
-import io.mainstay.transactions.api.Branch;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.Leg;
-import io.mainstay.transactions.api.Mode;
-import io.mainstay.transactions.api.Op;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.TransactionKind;
 
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class TransactionJson {
         fields.put("branches", of.branches().size());
         fields.put("createdMs", of.createdMs());
         fields.put("changedMs", of.changedMs());
-        fields.put("heldUp", of.isHeldUp());
+        fields.put("heldUp", of.isStalled());
         fields.put("parked", of.isParked());
         fields.put("stopped", of.isStopped());
         fields.put("skipped", of.hasSkippedCalls());
@@ -39,16 +39,16 @@ final class TransactionJson {
         fields.put("reason", of.reason());
         fields.put("user", of.user());
         fields.put("note", of.note());
-        fields.put("timeoutMs", of.terms().timeoutMs());
+        fields.put("timeoutMs", of.policy().timeoutMs());
         if (of.dueMs() != Long.MAX_VALUE) {
             fields.put("dueMs", of.dueMs());
         }
         List<Map<String, Object>> calls = new ArrayList<>();
-        boolean asks = of.mode() == Mode.MESSAGE || of.mode() == Mode.WORKFLOW;
+        boolean asks = of.mode() == TransactionMode.MESSAGE || of.mode() == TransactionMode.WORKFLOW;
         if (asks && !of.check().target().isEmpty()) {
-            calls.add(call("00", Op.CHECK, of.check()));
+            calls.add(call("00", BranchOperation.CHECK, of.check()));
         }
-        for (Branch branch : of.branches()) {
+        for (TransactionBranch branch : of.branches()) {
             calls.add(call(branch.id(), of.mode().forward(), branch.forward()));
             if (!asks) {
                 calls.add(call(branch.id(), of.mode().backward(), branch.backward()));
@@ -57,30 +57,30 @@ final class TransactionJson {
         fields.put("calls", calls);
         fields.put(
                 "acts",
-                of.acts().stream()
+                of.auditEntries().stream()
                         .map(
                                 act ->
                                         Map.of(
                                                 "atMs", act.atMs(),
                                                 "user", act.user(),
-                                                "what", act.what(),
+                                                "what", act.action(),
                                                 "reason", act.reason()))
                         .toList());
         return fields;
     }
 
-    private static Map<String, Object> call(String branch, Op op, Leg leg) {
+    private static Map<String, Object> call(String branch, BranchOperation op, BranchLeg leg) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("branch", branch);
         fields.put("op", word(op));
         fields.put("target", leg.target());
         fields.put("state", word(leg.state()));
-        fields.put("tries", leg.tries());
-        if (leg.sinceMs() > 0) {
-            fields.put("firstMs", leg.sinceMs());
+        fields.put("tries", leg.attempts());
+        if (leg.firstAttemptMs() > 0) {
+            fields.put("firstMs", leg.firstAttemptMs());
         }
         if (leg.atMs() > 0) {
-            fields.put(leg.state() == Leg.State.PAUSED ? "nextMs" : "endedMs", leg.atMs());
+            fields.put(leg.state() == BranchLeg.State.PAUSED ? "nextMs" : "endedMs", leg.atMs());
         }
         fields.put("problem", leg.problem());
         return fields;

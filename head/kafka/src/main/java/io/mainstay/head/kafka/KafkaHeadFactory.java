@@ -100,7 +100,7 @@ public final class KafkaHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean needsQueues() {
+    public boolean requiresDataReplica() {
         return true;
     }
 

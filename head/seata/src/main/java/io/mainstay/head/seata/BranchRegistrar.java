@@ -1,14 +1,14 @@
 package io.mainstay.head.seata;
 
-import io.mainstay.transactions.api.Branch;
-import io.mainstay.transactions.api.Leg;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Granted;
-import io.mainstay.transactions.api.RowLocks.LockOutcome.Held;
+import io.mainstay.transactions.api.RowLocks.LockOutcome.Locked;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Unavailable;
-import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.Transactions;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,110 +22,110 @@ final class BranchRegistrar {
     /// locks in the database while it retries.
     private static final Pattern MANUAL_COMMIT = Pattern.compile("\"autoCommit\"\\s*:\\s*false");
 
-    private final Transactions transactions;
+    private final GlobalTransactionCoordinator transactions;
     private final RowLocks locks;
 
-    BranchRegistrar(Transactions transactions, RowLocks locks) {
+    BranchRegistrar(GlobalTransactionCoordinator transactions, RowLocks locks) {
         this.transactions = transactions;
         this.locks = locks;
     }
 
-    void register(Asked.Branch asked, SeataClient client, Consumer<byte[]> done) {
-        if (asked.type() == BranchType.AT) {
-            lockAndAdd(asked, client, done);
-        } else if (asked.type() == BranchType.SAGA) {
-            registerSagaStep(asked, client, done);
-        } else if (asked.type() == BranchType.SAGA_ANNOTATION && !transactions.isFinalized()) {
+    void register(SeataRequest.BranchRegister request, SeataClient client, Consumer<byte[]> done) {
+        if (request.type() == SeataBranchType.AT) {
+            lockAndAdd(request, client, done);
+        } else if (request.type() == SeataBranchType.SAGA) {
+            registerSagaStep(request, client, done);
+        } else if (request.type() == SeataBranchType.SAGA_ANNOTATION && !transactions.isFinalized()) {
             done.accept(
-                    Answers.noBranch(
+                    SeataResponses.branchRejected(
                             "@CompensationBusinessAction needs format level 5: upgrade all nodes, then run 'mainstay cluster finalize'",
-                            Answers.BRANCH_FAILED));
+                            SeataResponses.BRANCH_REGISTER_FAILED));
         } else {
-            add(asked, client, List.of(), done);
+            add(request, client, List.of(), done);
         }
     }
 
     /// The engine recovers all steps of a saga, so a step only needs an id. If the saga runs inside
     /// another transaction, the step is a branch whose second phase goes to the engine.
-    private void registerSagaStep(Asked.Branch asked, SeataClient client, Consumer<byte[]> done) {
+    private void registerSagaStep(SeataRequest.BranchRegister request, SeataClient client, Consumer<byte[]> done) {
         transactions.read(
-                asked.xid(),
+                request.xid(),
                 outcome -> {
-                    if (!(outcome instanceof TransactionOutcome.Done(var now))) {
+                    if (!(outcome instanceof TransactionOutcome.Done(var transaction))) {
                         done.accept(rejected(outcome));
-                    } else if (SagaRecovery.isSaga(now.note())) {
-                        done.accept(Answers.branch(transactions.newNumbers(1)));
+                    } else if (SagaRecovery.isSaga(transaction.note())) {
+                        done.accept(SeataResponses.branchRegistered(transactions.newNumbers(1)));
                     } else {
-                        add(asked, client, List.of(), done);
+                        add(request, client, List.of(), done);
                     }
                 });
     }
 
-    private void lockAndAdd(Asked.Branch asked, SeataClient client, Consumer<byte[]> done) {
+    private void lockAndAdd(SeataRequest.BranchRegister request, SeataClient client, Consumer<byte[]> done) {
         List<String> rows;
         try {
-            rows = RowNames.of(asked.rows());
+            rows = LockKeyParser.parse(request.rows());
         } catch (IllegalArgumentException tooMany) {
             done.accept(
-                    Answers.noBranch(String.valueOf(tooMany.getMessage()), Answers.BRANCH_FAILED));
+                    SeataResponses.branchRejected(String.valueOf(tooMany.getMessage()), SeataResponses.BRANCH_REGISTER_FAILED));
             return;
         }
         if (rows.isEmpty()) {
-            add(asked, client, List.of(), done);
+            add(request, client, List.of(), done);
             return;
         }
         locks.acquire(
-                asked.resource(),
-                asked.xid(),
+                request.resource(),
+                request.xid(),
                 rows,
                 outcome -> {
                     switch (outcome) {
-                        case Granted(List<String> fresh) -> add(asked, client, fresh, done);
-                        case Held held -> done.accept(lockConflict(held, asked, client));
-                        case Unavailable(String why) ->
-                                done.accept(Answers.noBranch(why, Answers.BRANCH_FAILED));
+                        case Granted(List<String> newlyLocked) -> add(request, client, newlyLocked, done);
+                        case Locked conflict -> done.accept(lockConflict(conflict, request, client));
+                        case Unavailable(String message) ->
+                                done.accept(SeataResponses.branchRejected(message, SeataResponses.BRANCH_REGISTER_FAILED));
                     }
                 });
     }
 
     /// A client that retries with its local locks held would block the owner's rollback.
-    private byte[] lockConflict(Held held, Asked.Branch asked, SeataClient client) {
+    private byte[] lockConflict(Locked conflict, SeataRequest.BranchRegister request, SeataClient client) {
         boolean failFast =
-                MANUAL_COMMIT.matcher(asked.data()).find()
+                MANUAL_COMMIT.matcher(request.data()).find()
                         && transactions
-                                .find(held.gid())
-                                .filter(owner -> owner.status() == Status.ABORTING)
+                                .find(conflict.gid())
+                                .filter(owner -> owner.status() == TransactionStatus.ABORTING)
                                 .isPresent();
-        return Answers.noBranch(
-                "the row %s is held by %s".formatted(held.row(), held.gid()),
-                failFast ? SeataClient.failFastCode(client.version()) : Answers.ROW_HELD);
+        return SeataResponses.branchRejected(
+                "the row %s is held by %s".formatted(conflict.row(), conflict.gid()),
+                failFast ? SeataClient.failFastCode(client.version()) : SeataResponses.LOCK_CONFLICT);
     }
 
     /// @param fresh the rows that were locked for this branch
     private void add(
-            Asked.Branch asked, SeataClient client, List<String> fresh, Consumer<byte[]> done) {
+            SeataRequest.BranchRegister request, SeataClient client, List<String> newlyLocked, Consumer<byte[]> done) {
         long number = transactions.newNumbers(1);
         String id = Long.toString(number);
         String resource =
-                asked.type() == BranchType.SAGA ? client.sagaResource() : asked.resource();
+                request.type() == SeataBranchType.SAGA ? client.sagaResource() : request.resource();
         String origin = transactions.isFinalized() ? client.address() : "";
         boolean isRemoteAction =
-                asked.type() == BranchType.TCC && !client.resources().contains(resource);
+                request.type() == SeataBranchType.TCC && !client.resources().contains(resource);
         String application = isRemoteAction ? "" : client.application();
-        Leg leg = Leg.to(new Target(asked.type(), application, resource, origin).toString());
+        BranchLeg leg = BranchLeg.to(new SeataBranchTarget(request.type(), application, resource, origin).toString());
         transactions.addBranch(
-                asked.xid(),
-                new Branch(id, asked.data(), List.of(), leg, leg),
+                request.xid(),
+                new TransactionBranch(id, request.data(), List.of(), leg, leg),
                 outcome -> {
                     if (outcome instanceof TransactionOutcome.Done) {
-                        done.accept(Answers.branch(number));
-                    } else if (outcome instanceof TransactionOutcome.Conflict(var now, var _)
-                            && now.branch(id).isPresent()) {
-                        add(asked, client, fresh, done);
+                        done.accept(SeataResponses.branchRegistered(number));
+                    } else if (outcome instanceof TransactionOutcome.Conflict(var transaction, var _)
+                            && transaction.branch(id).isPresent()) {
+                        add(request, client, newlyLocked, done);
                     } else {
                         // After an unknown outcome the branch may exist, and needs its rows.
-                        if (!fresh.isEmpty() && !(outcome instanceof TransactionOutcome.Unknown)) {
-                            locks.release(asked.resource(), asked.xid(), fresh);
+                        if (!newlyLocked.isEmpty() && !(outcome instanceof TransactionOutcome.Unknown)) {
+                            locks.release(request.resource(), request.xid(), newlyLocked);
                         }
                         done.accept(rejected(outcome));
                     }
@@ -133,31 +133,31 @@ final class BranchRegistrar {
     }
 
     private static byte[] rejected(TransactionOutcome outcome) {
-        return Answers.noBranch(
+        return SeataResponses.branchRejected(
                 SeataCalls.problem(outcome),
                 switch (outcome) {
-                    case TransactionOutcome.NotFound _ -> Answers.NO_TRANSACTION;
-                    case TransactionOutcome.Conflict _ -> Answers.NOT_ACTIVE;
-                    default -> Answers.BRANCH_FAILED;
+                    case TransactionOutcome.NotFound _ -> SeataResponses.TRANSACTION_NOT_FOUND;
+                    case TransactionOutcome.Conflict _ -> SeataResponses.NOT_ACTIVE;
+                    default -> SeataResponses.BRANCH_REGISTER_FAILED;
                 });
     }
 
     /// Stores the action context that a TCC or saga method added after its branch was registered, or
     /// that an XA branch has nothing left to commit.
-    void report(Asked.BranchReport report, SeataClient client, Consumer<byte[]> done) {
+    void report(SeataRequest.BranchReport report, SeataClient client, Consumer<byte[]> done) {
         boolean hasEnded =
-                report.type() == BranchType.XA
-                        && (report.status() == BranchAnswer.PHASE_ONE_FAILED
-                                || report.status() == BranchAnswer.PHASE_ONE_PREPARE_FAILED
-                                || report.status() == BranchAnswer.PHASE_ONE_READ_ONLY)
+                report.type() == SeataBranchType.XA
+                        && (report.status() == SeataBranchResponse.PHASE_ONE_FAILED
+                                || report.status() == SeataBranchResponse.PHASE_ONE_PREPARE_FAILED
+                                || report.status() == SeataBranchResponse.PHASE_ONE_READ_ONLY)
                         && transactions.isFinalized();
-        String data = hasEnded ? SeataBranches.ENDED_IN_PHASE_ONE : report.data();
+        String data = hasEnded ? SeataBranchCaller.ENDED_IN_PHASE_ONE : report.data();
         if (data.isEmpty()) {
-            done.accept(Answers.reported());
+            done.accept(SeataResponses.reportSuccess());
             return;
         }
         String id = Long.toString(report.branch());
-        Consumer<TransactionOutcome> respond = outcome -> done.accept(reported(outcome));
+        Consumer<TransactionOutcome> respond = outcome -> done.accept(reportResponse(outcome));
         if (!client.isRestricted()) {
             transactions.updateBranch(report.xid(), id, data, respond);
             return;
@@ -177,45 +177,45 @@ final class BranchRegistrar {
     /// Reads the transaction of a report. The outcome is a conflict unless it has the branch and the
     /// client may report on it.
     void readReported(
-            Asked.BranchReport report, SeataClient client, Consumer<TransactionOutcome> done) {
+            SeataRequest.BranchReport report, SeataClient client, Consumer<TransactionOutcome> done) {
         String id = Long.toString(report.branch());
         transactions.read(
                 report.xid(),
                 outcome -> {
-                    if (outcome instanceof TransactionOutcome.Done(var now)
-                            && now.branch(id)
+                    if (outcome instanceof TransactionOutcome.Done(var transaction)
+                            && transaction.branch(id)
                                     .filter(branch -> client.mayReport(branch.forward().target()))
                                     .isEmpty()) {
-                        String why =
+                        String message =
                                 "the transaction %s has no branch %s of the application %s"
-                                        .formatted(now.gid(), id, client.application());
-                        done.accept(new TransactionOutcome.Conflict(now, why));
+                                        .formatted(transaction.gid(), id, client.application());
+                        done.accept(new TransactionOutcome.Conflict(transaction, message));
                     } else {
                         done.accept(outcome);
                     }
                 });
     }
 
-    private static byte[] reported(TransactionOutcome outcome) {
+    private static byte[] reportResponse(TransactionOutcome outcome) {
         String problem = SeataCalls.problem(outcome);
         return switch (outcome) {
-            case TransactionOutcome.Done _ -> Answers.reported();
+            case TransactionOutcome.Done _ -> SeataResponses.reportSuccess();
             case TransactionOutcome.NotFound _ ->
-                    Answers.notReported(problem, Answers.NO_TRANSACTION);
-            case TransactionOutcome.Conflict _ -> Answers.notReported(problem, Answers.NO_BRANCH);
-            default -> Answers.notReported(problem, Answers.REPORT_FAILED);
+                    SeataResponses.reportFailure(problem, SeataResponses.TRANSACTION_NOT_FOUND);
+            case TransactionOutcome.Conflict _ -> SeataResponses.reportFailure(problem, SeataResponses.BRANCH_NOT_FOUND);
+            default -> SeataResponses.reportFailure(problem, SeataResponses.REPORT_FAILED);
         };
     }
 
-    void queryLocks(Asked.LockQuery query, Consumer<byte[]> done) {
+    void queryLocks(SeataRequest.LockQuery query, Consumer<byte[]> done) {
         List<String> rows;
         try {
-            rows = RowNames.of(query.rows());
+            rows = LockKeyParser.parse(query.rows());
         } catch (IllegalArgumentException tooMany) {
-            done.accept(Answers.noLockResult(String.valueOf(tooMany.getMessage())));
+            done.accept(SeataResponses.lockQueryFailure(String.valueOf(tooMany.getMessage())));
             return;
         }
-        locks.isFree(
-                query.resource(), query.xid(), rows, free -> done.accept(Answers.lockable(free)));
+        locks.checkLockable(
+                query.resource(), query.xid(), rows, isLockable -> done.accept(SeataResponses.lockQueryResult(isLockable)));
     }
 }

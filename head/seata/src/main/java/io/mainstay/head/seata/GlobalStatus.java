@@ -26,23 +26,23 @@ final class GlobalStatus {
 
     /// @param isCommit whether this is the response to a commit. Clients notice a commit that did
     ///     not happen only by one of the timeout codes, whatever caused the rollback
-    static int of(GlobalTransaction now, boolean isCommit) {
-        boolean isTimeout = isCommit || now.hasTimedOut();
+    static int of(GlobalTransaction transaction, boolean isCommit) {
+        boolean isTimeout = isCommit || transaction.hasTimedOut();
         int failed = isTimeout ? TIMEOUT_ROLLBACK_FAILED : ROLLBACK_FAILED;
-        return switch (now.status()) {
+        return switch (transaction.status()) {
             case PREPARED -> BEGIN;
-            case SUBMITTED -> now.isHeldUp() ? COMMIT_RETRYING : COMMITTING;
+            case SUBMITTED -> transaction.isStalled() ? COMMIT_RETRYING : COMMITTING;
             case SUCCEEDED -> COMMITTED;
             case ABORTING -> {
-                if (isCommit || !now.isHeldUp()) {
+                if (isCommit || !transaction.isStalled()) {
                     yield isTimeout ? TIMEOUT_ROLLBACKING : ROLLBACKING;
                 }
-                if (now.problem().equals(BranchAnswer.DIRTY_WRITE)) {
+                if (transaction.problem().equals(SeataBranchResponse.DIRTY_WRITE)) {
                     yield failed;
                 }
                 yield isTimeout ? TIMEOUT_ROLLBACK_RETRYING : ROLLBACK_RETRYING;
             }
-            case FAILED -> now.isStopped() ? failed : isTimeout ? TIMEOUT_ROLLBACKED : ROLLBACKED;
+            case FAILED -> transaction.isStopped() ? failed : isTimeout ? TIMEOUT_ROLLBACKED : ROLLBACKED;
         };
     }
 }

@@ -1,17 +1,17 @@
 package io.mainstay.head.seata;
 
-import io.mainstay.transactions.api.Branch;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCall;
-import io.mainstay.transactions.api.Draft;
+import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.Leg;
-import io.mainstay.transactions.api.Mode;
-import io.mainstay.transactions.api.Op;
-import io.mainstay.transactions.api.Status;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.BranchOperation;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.Transactions;
-import io.mainstay.transactions.api.Transactions.Operation;
-import io.mainstay.transactions.api.Transactions.What;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +37,9 @@ final class SagaRecovery {
     private static final String FAILED = "the saga failed";
     private static final String COMPENSATING = "the saga is being compensated";
 
-    private final Transactions transactions;
+    private final GlobalTransactionCoordinator transactions;
 
-    SagaRecovery(Transactions transactions) {
+    SagaRecovery(GlobalTransactionCoordinator transactions) {
         this.transactions = transactions;
     }
 
@@ -48,56 +48,56 @@ final class SagaRecovery {
     }
 
     /// Turns the draft of a new transaction into that of a saga.
-    Draft withEngine(Draft draft, SeataClient client) {
-        return new Draft(
+    TransactionDraft withEngine(TransactionDraft draft, SeataClient client) {
+        return new TransactionDraft(
                 draft.gid(),
-                transactions.isFinalized() ? Mode.STATE_MACHINE : Mode.XA,
-                draft.terms(),
-                draft.check(),
+                transactions.isFinalized() ? TransactionMode.STATE_MACHINE : TransactionMode.XA,
+                draft.policy(),
+                draft.checkTarget(),
                 draft.note(),
                 draft.user(),
                 List.of(engine(client)));
     }
 
-    private static Branch engine(SeataClient client) {
-        Leg leg =
-                Leg.to(
-                        new Target(BranchType.SAGA, client.application(), client.sagaResource())
+    private static TransactionBranch engine(SeataClient client) {
+        BranchLeg leg =
+                BranchLeg.to(
+                        new SeataBranchTarget(SeataBranchType.SAGA, client.application(), client.sagaResource())
                                 .toString());
-        return new Branch(Branch.ENGINE_ID, AFTER_TIMEOUT, List.of(), leg, leg);
+        return new TransactionBranch(TransactionBranch.ENGINE_ID, AFTER_TIMEOUT, List.of(), leg, leg);
     }
 
     /// Handles a global report. For a transaction that is no saga it changes nothing: a saga that
     /// runs inside another transaction reports too, and must not decide for it.
-    void report(Asked.Report report, SeataClient client, Consumer<TransactionOutcome> done) {
+    void report(SeataRequest.GlobalReport report, SeataClient client, Consumer<TransactionOutcome> done) {
         String xid = report.xid();
-        Status status =
+        TransactionStatus status =
                 switch (report.status()) {
-                    case GlobalStatus.COMMITTED -> Status.SUCCEEDED;
-                    case GlobalStatus.ROLLBACKED, GlobalStatus.FINISHED -> Status.FAILED;
-                    case GlobalStatus.COMMIT_RETRYING -> Status.SUBMITTED;
-                    default -> Status.ABORTING;
+                    case GlobalStatus.COMMITTED -> TransactionStatus.SUCCEEDED;
+                    case GlobalStatus.ROLLBACKED, GlobalStatus.FINISHED -> TransactionStatus.FAILED;
+                    case GlobalStatus.COMMIT_RETRYING -> TransactionStatus.SUBMITTED;
+                    default -> TransactionStatus.ABORTING;
                 };
         Consumer<TransactionOutcome> onRead =
                 outcome -> {
-                    if (!(outcome instanceof TransactionOutcome.Done(var now))
-                            || !isSaga(now.note())) {
+                    if (!(outcome instanceof TransactionOutcome.Done(var transaction))
+                            || !isSaga(transaction.note())) {
                         done.accept(outcome);
-                    } else if (now.hasEngine()) {
-                        record(now, status, done);
+                    } else if (transaction.hasEngine()) {
+                        record(transaction, status, done);
                     } else {
                         // A node of 0.2.0 began it.
-                        transactions.register(xid, engine(client), _ -> decide(now, status, done));
+                        transactions.register(xid, engine(client), _ -> decide(transaction, status, done));
                     }
                 };
         transactions
                 .find(xid)
                 .ifPresentOrElse(
-                        now -> onRead.accept(new TransactionOutcome.Done(now)),
+                        transaction -> onRead.accept(new TransactionOutcome.Done(transaction)),
                         () -> transactions.read(xid, onRead));
     }
 
-    private void record(GlobalTransaction saga, Status status, Consumer<TransactionOutcome> done) {
+    private void record(GlobalTransaction saga, TransactionStatus status, Consumer<TransactionOutcome> done) {
         if (transactions.isFinalized()) {
             transactions.reportSaga(saga.gid(), status, reason(status), done);
         } else {
@@ -105,15 +105,15 @@ final class SagaRecovery {
         }
     }
 
-    private static String reason(Status status) {
-        return status == Status.FAILED ? FAILED : COMPENSATING;
+    private static String reason(TransactionStatus status) {
+        return status == TransactionStatus.FAILED ? FAILED : COMPENSATING;
     }
 
     /// Records a report with the commands of format level 4.
-    private void decide(GlobalTransaction saga, Status status, Consumer<TransactionOutcome> done) {
+    private void decide(GlobalTransaction saga, TransactionStatus status, Consumer<TransactionOutcome> done) {
         String xid = saga.gid();
-        if (status == Status.SUCCEEDED || status == Status.SUBMITTED) {
-            transactions.submit(new Draft(xid, Mode.XA, saga.terms(), "", "", "", List.of()), done);
+        if (status == TransactionStatus.SUCCEEDED || status == TransactionStatus.SUBMITTED) {
+            transactions.submit(new TransactionDraft(xid, TransactionMode.XA, saga.policy(), "", "", "", List.of()), done);
             return;
         }
         transactions.abort(
@@ -122,8 +122,8 @@ final class SagaRecovery {
                 outcome -> {
                     if (outcome instanceof TransactionOutcome.Conflict) {
                         // A further commit would resume a saga that has compensated steps.
-                        String why = reason(status) + " after it was resumed; check its state";
-                        transactions.operate(xid, new Operation(What.STOP, "", "", why), done);
+                        String reason = reason(status) + " after it was resumed; check its state";
+                        transactions.operate(xid, new OperatorRequest(OperatorAction.STOP, "", "", reason), done);
                     } else {
                         done.accept(outcome);
                     }
@@ -132,16 +132,16 @@ final class SagaRecovery {
 
     /// Whether the engine reported the end of the saga, and [#decide] recorded it as an abort.
     boolean hasNothingToCompensate(BranchCall call) {
-        return call.op() == Op.ROLLBACK
+        return call.op() == BranchOperation.ROLLBACK
                 && transactions
                         .find(call.gid())
-                        .filter(now -> now.reason().equals(FAILED))
+                        .filter(transaction -> transaction.reason().equals(FAILED))
                         .isPresent();
     }
 
     /// Returns the name of the global status, which the engine expects as the branch's data.
     String applicationData(BranchCall call) {
-        if (call.op() == Op.COMMIT) {
+        if (call.op() == BranchOperation.COMMIT) {
             return "CommitRetrying";
         }
         return transactions.find(call.gid()).filter(GlobalTransaction::hasTimedOut).isPresent()
@@ -151,8 +151,8 @@ final class SagaRecovery {
 
     /// Changes the saga's direction if the engine's response asks for it. If that change is lost,
     /// the call is retried and gets the same response.
-    void onResponse(BranchCall call, BranchAnswer answer, Runnable done) {
-        Status status = newDirection(call.op(), answer.status());
+    void onResponse(BranchCall call, SeataBranchResponse response, Runnable done) {
+        TransactionStatus status = newDirection(call.op(), response.status());
         GlobalTransaction saga = transactions.find(call.gid()).orElse(null);
         if (status == null || saga == null) {
             done.run();
@@ -161,14 +161,14 @@ final class SagaRecovery {
         }
     }
 
-    private static @Nullable Status newDirection(Op op, int branchStatus) {
-        if (op == Op.ROLLBACK) {
+    private static @Nullable TransactionStatus newDirection(BranchOperation op, int branchStatus) {
+        if (op == BranchOperation.ROLLBACK) {
             // The state machine's RecoverStrategy is Forward.
-            return branchStatus == BranchAnswer.COMMIT_FAILED ? Status.SUBMITTED : null;
+            return branchStatus == SeataBranchResponse.COMMIT_FAILED ? TransactionStatus.SUBMITTED : null;
         }
         return switch (branchStatus) {
-            case BranchAnswer.ROLLED_BACK, BranchAnswer.PHASE_ONE_FAILED -> Status.FAILED;
-            case BranchAnswer.ROLLBACK_FAILED -> Status.ABORTING;
+            case SeataBranchResponse.ROLLED_BACK, SeataBranchResponse.PHASE_ONE_FAILED -> TransactionStatus.FAILED;
+            case SeataBranchResponse.ROLLBACK_FAILED -> TransactionStatus.ABORTING;
             default -> null;
         };
     }

@@ -38,10 +38,10 @@ record SeataClient(
         if (!isRestricted) {
             return true;
         }
-        if (!target.startsWith(Target.SCHEME + "://")) {
+        if (!target.startsWith(SeataBranchTarget.SCHEME + "://")) {
             return false;
         }
-        Target parsed = Target.of(target);
+        SeataBranchTarget parsed = SeataBranchTarget.of(target);
         return parsed.isRemoteAction() || parsed.application().equals(application);
     }
 
@@ -52,12 +52,12 @@ record SeataClient(
     static int failFastCode(String version) {
         Matcher parts = VERSION.matcher(version);
         if (!parts.lookingAt()) {
-            return Answers.ROW_HELD;
+            return SeataResponses.LOCK_CONFLICT;
         }
         int major = Integer.parseInt(parts.group(1));
         if (major >= 2) {
             return 20;
         }
-        return major == 1 && Integer.parseInt(parts.group(2)) >= 5 ? 19 : Answers.ROW_HELD;
+        return major == 1 && Integer.parseInt(parts.group(2)) >= 5 ? 19 : SeataResponses.LOCK_CONFLICT;
     }
 }

@@ -32,7 +32,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
 
     private static final int MAX_LOGGED_CHARS = 300;
 
-    private static final int USUAL_TURN_BYTES = 4 << 10;
+    private static final int INITIAL_WRITE_BUFFER_BYTES = 4 << 10;
 
     /// The length of a frame begins at its fourth byte, and counts the seven bytes up to its end.
     private static final int LENGTH_AT = 3;
@@ -44,9 +44,9 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
 
     private final SeataCalls calls;
     private final SeataLogin login;
-    private final Resources resources;
-    private final Map<Integer, Question> asked = new HashMap<>();
-    private final @Nullable NodeAddress advertised;
+    private final SeataResourceRegistry resources;
+    private final Map<Integer, PendingBranchRequest> pendingRequests = new HashMap<>();
+    private final @Nullable SeataAddress advertised;
     private final Set<String> ownResources = ConcurrentHashMap.newKeySet();
     private int lastId;
 
@@ -54,7 +54,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     private volatile @Nullable SeataClient client;
 
     /// Frames that leave with the end of this turn.
-    private @Nullable ByteBuf leaving;
+    private @Nullable ByteBuf writeBuffer;
 
     private volatile @Nullable ChannelHandlerContext context;
 
@@ -62,8 +62,8 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     SeataConnection(
             SeataCalls calls,
             SeataLogin login,
-            Resources resources,
-            @Nullable NodeAddress advertised) {
+            SeataResourceRegistry resources,
+            @Nullable SeataAddress advertised) {
         super(MAX_FRAME_BYTES, LENGTH_AT, LENGTH_BYTES, -(LENGTH_AT + LENGTH_BYTES), 0);
         this.calls = calls;
         this.login = login;
@@ -79,43 +79,43 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
-        calls.changesInTurns(added.executor());
+        calls.enableEventLoopBatching(added.executor());
     }
 
     @Override
     public void onShutdown() {
-        ChannelHandlerContext now = context;
-        if (now != null) {
+        ChannelHandlerContext current = context;
+        if (current != null) {
             flush();
-            now.close();
+            current.close();
         }
     }
 
     /// Its application's id, once it has said it.
     String application() {
-        SeataClient known = client;
-        return known == null ? "" : known.application();
+        SeataClient registeredClient = client;
+        return registeredClient == null ? "" : registeredClient.application();
     }
 
     /// Returns `host:port` of the client, once it has registered.
     String address() {
-        SeataClient known = client;
-        return known == null ? "" : known.address();
+        SeataClient registeredClient = client;
+        return registeredClient == null ? "" : registeredClient.address();
     }
 
     @Override
     protected @Nullable Object decode(ChannelHandlerContext channel, ByteBuf in) throws Exception {
-        if (Frame.isTooShort(in)) {
+        if (SeataFrame.isTooShort(in)) {
             return null;
         }
-        if (Frame.isTorn(in)) {
-            drop(Frame.skipTorn(in), "the application failed at its answer; see its log");
+        if (SeataFrame.isTorn(in)) {
+            failPending(SeataFrame.skipTorn(in), "the application failed at its answer; see its log");
             return null;
         }
-        Object whole = super.decode(channel, in);
-        if (whole instanceof ByteBuf bytes) {
+        Object decoded = super.decode(channel, in);
+        if (decoded instanceof ByteBuf bytes) {
             try {
-                take(channel, Frame.read(bytes));
+                onFrame(channel, SeataFrame.read(bytes));
             } finally {
                 bytes.release();
             }
@@ -123,88 +123,88 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
         return null;
     }
 
-    private void take(ChannelHandlerContext channel, Frame frame) {
+    private void onFrame(ChannelHandlerContext channel, SeataFrame frame) {
         switch (frame.type()) {
-            case Frame.BEAT ->
+            case SeataFrame.HEARTBEAT_REQUEST ->
                     write(
-                            new Frame(
-                                    Frame.BEAT_ANSWER,
+                            new SeataFrame(
+                                    SeataFrame.HEARTBEAT_RESPONSE,
                                     frame.serializer(),
                                     (byte) 0,
                                     frame.id(),
                                     new byte[0]));
-            case Frame.BEAT_ANSWER -> {
+            case SeataFrame.HEARTBEAT_RESPONSE -> {
                 // It lives.
             }
-            case Frame.RESPONSE -> answered(frame);
-            case Frame.REQUEST, Frame.ONE_WAY -> serve(channel, frame);
+            case SeataFrame.RESPONSE -> onResponse(frame);
+            case SeataFrame.REQUEST, SeataFrame.ONE_WAY -> onRequest(channel, frame);
             default -> throw new IllegalArgumentException("no message is of type " + frame.type());
         }
     }
 
-    private void serve(ChannelHandlerContext channel, Frame frame) {
-        if (frame.serializer() != Frame.SEATA) {
+    private void onRequest(ChannelHandlerContext channel, SeataFrame frame) {
+        if (frame.serializer() != SeataFrame.SEATA) {
             throw new IllegalArgumentException(
                     "serializer %d is not supported: set seata.transport.serialization=seata"
                             .formatted(frame.serializer()));
         }
-        Asked question = Asked.read(ByteBuffer.wrap(body(frame)));
-        SeataClient known = client;
-        if (question instanceof Asked.Register register) {
+        SeataRequest request = SeataRequest.read(ByteBuffer.wrap(body(frame)));
+        SeataClient registeredClient = client;
+        if (request instanceof SeataRequest.Register register) {
             login.check(
                     register,
                     remoteAddress(channel).host(),
-                    this::run,
-                    rejection -> registered(frame, register, rejection));
-        } else if (known == null) {
+                    this::runOnLoop,
+                    rejection -> onLoginResult(frame, register, rejection));
+        } else if (registeredClient == null) {
             throw new IllegalArgumentException("it has not said who it is");
-        } else if (!login.allows(question)) {
+        } else if (!login.allows(request)) {
             throw new IllegalArgumentException("an RM without a token sent a request of a TM");
         } else {
-            calls.serve(question, known, answer -> run(() -> write(frame.answer(answer))));
+            calls.handle(request, registeredClient, response -> runOnLoop(() -> write(frame.toResponse(response))));
         }
     }
 
-    private static byte[] body(Frame frame) {
-        return Decompressor.decompress(frame.compressor(), frame.body(), MAX_FRAME_BYTES);
+    private static byte[] body(SeataFrame frame) {
+        return SeataDecompressor.decompress(frame.compressor(), frame.body(), MAX_FRAME_BYTES);
     }
 
-    private static NodeAddress remoteAddress(ChannelHandlerContext channel) {
+    private static SeataAddress remoteAddress(ChannelHandlerContext channel) {
         InetSocketAddress remote = (InetSocketAddress) channel.channel().remoteAddress();
-        return NodeAddress.of(remote.getAddress(), remote.getPort());
+        return SeataAddress.of(remote.getAddress(), remote.getPort());
     }
 
     /// @param rejection empty if the client is admitted
-    private void registered(Frame frame, Asked.Register register, String rejection) {
-        ChannelHandlerContext now = context;
-        if (now == null || !now.channel().isActive()) {
+    private void onLoginResult(SeataFrame frame, SeataRequest.Register register, String rejection) {
+        ChannelHandlerContext current = context;
+        if (current == null || !current.channel().isActive()) {
             return;
         }
-        boolean let = rejection.isEmpty();
-        if (!let) {
+        boolean isAccepted = rejection.isEmpty();
+        if (!isAccepted) {
             LOG.info(
                     "Rejected the Seata {} of {} from {}: {}",
                     register.isRm() ? "RM" : "TM",
                     printable(register.application()),
-                    remoteAddress(now),
+                    remoteAddress(current),
                     rejection);
         } else {
-            InetSocketAddress local = (InetSocketAddress) now.channel().localAddress();
-            NodeAddress address =
+            InetSocketAddress local = (InetSocketAddress) current.channel().localAddress();
+            SeataAddress address =
                     advertised == null
-                            ? NodeAddress.of(local.getAddress(), local.getPort())
+                            ? SeataAddress.of(local.getAddress(), local.getPort())
                             : advertised.withDefaultPort(local.getPort());
             client =
                     new SeataClient(
                             register.version(),
                             register.application(),
                             register.group(),
-                            remoteAddress(now).toString(),
+                            remoteAddress(current).toString(),
                             address.toString(),
                             ownResources,
                             login.isRestricted(),
-                            now.executor(),
-                            () -> run(this::onShutdown));
+                            current.executor(),
+                            () -> runOnLoop(this::onShutdown));
             for (String resource : register.resources().split(",", MAX_RESOURCES + 1)) {
                 if (!resource.isBlank() && ownResources.add(resource)) {
                     resources.add(resource, this);
@@ -212,132 +212,132 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
             }
             if (ownResources.size() > MAX_RESOURCES) {
                 exceptionCaught(
-                        now,
+                        current,
                         new IllegalArgumentException(
                                 "it registered more than " + MAX_RESOURCES + " resources"));
                 return;
             }
         }
-        write(frame.answer(Answers.registered(register.isRm(), let, SeataHeadFactory.VERSION)));
-        if (!let) {
+        write(frame.toResponse(SeataResponses.registerResult(register.isRm(), isAccepted, SeataHeadFactory.VERSION)));
+        if (!isAccepted) {
             onShutdown();
         }
     }
 
-    private void answered(Frame frame) {
-        Question question = asked.get(frame.id());
-        if (question != null) {
-            question.answered(body(frame));
-            if (question.isOver()) {
-                asked.remove(frame.id());
+    private void onResponse(SeataFrame frame) {
+        PendingBranchRequest request = pendingRequests.get(frame.id());
+        if (request != null) {
+            request.onResponse(body(frame));
+            if (request.isComplete()) {
+                pendingRequests.remove(frame.id());
             }
         }
     }
 
-    private void drop(int id, String why) {
-        Question question = asked.remove(id);
-        if (question != null) {
-            question.end(BranchAnswer.none(why));
+    private void failPending(int id, String reason) {
+        PendingBranchRequest request = pendingRequests.remove(id);
+        if (request != null) {
+            request.complete(SeataBranchResponse.none(reason));
         }
     }
 
     /// Sends a request that has no response. Any thread.
     void sendOneWay(byte[] body) {
-        run(() -> write(new Frame(Frame.ONE_WAY, Frame.SEATA, (byte) 0, ++lastId, body)));
+        runOnLoop(() -> write(new SeataFrame(SeataFrame.ONE_WAY, SeataFrame.SEATA, (byte) 0, ++lastId, body)));
     }
 
     /// Asks the application to end a branch. Any thread.
     ///
     /// @param body as it is sent
-    void ask(byte[] body, BranchCall call, Consumer<BranchAnswer> done) {
-        ChannelHandlerContext now = context;
-        if (now == null || now.executor().isShuttingDown()) {
-            done.accept(BranchAnswer.none("the connection is closed"));
+    void sendBranchRequest(byte[] body, BranchCall call, Consumer<SeataBranchResponse> done) {
+        ChannelHandlerContext current = context;
+        if (current == null || current.executor().isShuttingDown()) {
+            done.accept(SeataBranchResponse.none("the connection is closed"));
         } else {
-            now.executor().execute(() -> ask(now, body, call, done));
+            current.executor().execute(() -> sendBranchRequest(current, body, call, done));
         }
     }
 
-    private void ask(
-            ChannelHandlerContext now, byte[] body, BranchCall call, Consumer<BranchAnswer> done) {
-        if (!now.channel().isActive()) {
-            done.accept(BranchAnswer.none("the connection is closed"));
+    private void sendBranchRequest(
+            ChannelHandlerContext current, byte[] body, BranchCall call, Consumer<SeataBranchResponse> done) {
+        if (!current.channel().isActive()) {
+            done.accept(SeataBranchResponse.none("the connection is closed"));
             return;
         }
-        String what = call.gid() + " " + call.branch() + " " + call.op();
-        int id = call.attempt() == 1 ? 0 : asked(what);
-        Question question = asked.get(id);
-        if (question == null) {
+        String key = call.gid() + " " + call.branch() + " " + call.op();
+        int id = call.attempt() == 1 ? 0 : findPendingId(key);
+        PendingBranchRequest request = pendingRequests.get(id);
+        if (request == null) {
             id = ++lastId;
-            question = new Question(what);
-            asked.put(id, question);
-            write(new Frame(Frame.REQUEST, Frame.SEATA, (byte) 0, id, body));
+            request = new PendingBranchRequest(key);
+            pendingRequests.put(id, request);
+            write(new SeataFrame(SeataFrame.REQUEST, SeataFrame.SEATA, (byte) 0, id, body));
         }
-        question.ask(call.attempt(), done);
-        if (question.isOver()) {
-            asked.remove(id);
+        request.awaitResponse(call.attempt(), done);
+        if (request.isComplete()) {
+            pendingRequests.remove(id);
         } else {
-            int open = id;
-            question.waitFor(
-                    now.executor()
+            int pending = id;
+            request.setTimer(
+                    current.executor()
                             .schedule(
-                                    () -> late(now, open, call.attempt()),
+                                    () -> onTimeout(current, pending, call.attempt()),
                                     call.requestMs(),
                                     TimeUnit.MILLISECONDS));
         }
     }
 
-    private void late(ChannelHandlerContext now, int id, int attempt) {
-        Question question = asked.get(id);
-        if (question != null && question.late(attempt)) {
-            now.executor()
+    private void onTimeout(ChannelHandlerContext current, int id, int attempt) {
+        PendingBranchRequest request = pendingRequests.get(id);
+        if (request != null && request.onTimeout(attempt)) {
+            current.executor()
                     .schedule(
-                            () -> drop(id, "no answer in time"),
+                            () -> failPending(id, "no answer in time"),
                             LOST_AFTER_SECONDS,
                             TimeUnit.SECONDS);
         }
     }
 
     /// The id of a question that has no answer yet, or one that nobody listened to; 0 if there is none.
-    private int asked(String what) {
-        return asked.entrySet().stream()
-                .filter(each -> each.getValue().isAbout(what))
+    private int findPendingId(String key) {
+        return pendingRequests.entrySet().stream()
+                .filter(each -> each.getValue().hasKey(key))
                 .findFirst()
                 .map(Map.Entry::getKey)
                 .orElse(0);
     }
 
-    private void run(Runnable task) {
-        ChannelHandlerContext now = context;
-        if (now == null || now.executor().isShuttingDown()) {
+    private void runOnLoop(Runnable task) {
+        ChannelHandlerContext current = context;
+        if (current == null || current.executor().isShuttingDown()) {
             return;
         }
-        if (now.executor().inEventLoop()) {
+        if (current.executor().inEventLoop()) {
             task.run();
         } else {
-            now.executor().execute(task);
+            current.executor().execute(task);
         }
     }
 
-    private void write(Frame frame) {
-        ChannelHandlerContext now = context;
-        if (now != null) {
-            ByteBuf out = leaving;
+    private void write(SeataFrame frame) {
+        ChannelHandlerContext current = context;
+        if (current != null) {
+            ByteBuf out = writeBuffer;
             if (out == null) {
-                now.executor().execute(this::flush);
-                out = now.alloc().buffer(USUAL_TURN_BYTES);
-                leaving = out;
+                current.executor().execute(this::flush);
+                out = current.alloc().buffer(INITIAL_WRITE_BUFFER_BYTES);
+                writeBuffer = out;
             }
             frame.write(out);
         }
     }
 
     private void flush() {
-        ByteBuf out = leaving;
-        leaving = null;
-        ChannelHandlerContext now = context;
-        if (now != null && out != null) {
-            now.writeAndFlush(out);
+        ByteBuf out = writeBuffer;
+        writeBuffer = null;
+        ChannelHandlerContext current = context;
+        if (current != null && out != null) {
+            current.writeAndFlush(out);
         }
     }
 
@@ -345,20 +345,20 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     public void channelInactive(ChannelHandlerContext channel) throws Exception {
         login.close();
         ownResources.forEach(resource -> resources.remove(resource, this));
-        Map<Integer, Question> open = new HashMap<>(asked);
-        asked.clear();
-        open.values().forEach(each -> each.end(BranchAnswer.none("the connection broke")));
+        Map<Integer, PendingBranchRequest> pending = new HashMap<>(pendingRequests);
+        pendingRequests.clear();
+        pending.values().forEach(each -> each.complete(SeataBranchResponse.none("the connection broke")));
         super.channelInactive(channel);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext channel, Throwable cause) {
-        Throwable told = cause.getCause() == null ? cause : cause.getCause();
+        Throwable root = cause.getCause() == null ? cause : cause.getCause();
         LOG.info(
                 "Closed the connection of {} from {}: {}",
                 application().isEmpty() ? "somebody" : printable(application()),
                 channel.channel().remoteAddress(),
-                printable(String.valueOf(told.getMessage())));
+                printable(String.valueOf(root.getMessage())));
         channel.close();
     }
 

@@ -14,7 +14,7 @@ import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.RowLocks;
-import io.mainstay.transactions.api.Transactions;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ public final class SeataHeadFactory implements HeadFactory {
             new HeadPort("seata", 8091, "Seata's protocol: transactions across services");
 
     /// Clients beat every five seconds.
-    private static final Duration SILENCE = Duration.ofSeconds(30);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration ANNOUNCE_TICK = Duration.ofSeconds(1);
     private static final Duration CLEAN_TICK = Duration.ofMinutes(1);
@@ -58,7 +58,7 @@ public final class SeataHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean needsQueues() {
+    public boolean requiresDataReplica() {
         return true;
     }
 
@@ -69,24 +69,24 @@ public final class SeataHeadFactory implements HeadFactory {
 
     @Override
     public Head start(HeadContext context) throws IOException {
-        Transactions transactions = context.services().get(Transactions.class);
+        GlobalTransactionCoordinator transactions = context.services().get(GlobalTransactionCoordinator.class);
         SettingValues settings = context.settings();
         Clock clock = context.platform().clock();
-        Resources resources = new Resources();
-        ConnectionPairs pairs = new ConnectionPairs();
+        SeataResourceRegistry resources = new SeataResourceRegistry();
+        TmRmPairing pairs = new TmRmPairing();
         SagaRecovery sagas = new SagaRecovery(transactions);
-        transactions.serve(
-                Target.SCHEME,
-                new SeataBranches(
-                        transactions, resources, sagas, new UnknownXaBranches(clock::nanoTime)));
+        transactions.registerCaller(
+                SeataBranchTarget.SCHEME,
+                new SeataBranchCaller(
+                        transactions, resources, sagas, new UnknownXaBranchTracker(clock::nanoTime)));
         SeataCalls calls =
                 new SeataCalls(transactions, context.services().get(RowLocks.class), clock, sagas);
-        NodeAddress advertised = NodeAddress.parse(settings.text(SeataSettings.ADVERTISED_HOST));
+        SeataAddress advertised = SeataAddress.parse(settings.text(SeataSettings.ADVERTISED_HOST));
         TcpServer<SeataConnection> server =
                 new TcpServer<>(
                         "seata",
                         new TcpLimits(
-                                settings.intValue(SeataSettings.MAX_CONNECTIONS), SILENCE));
+                                settings.intValue(SeataSettings.MAX_CONNECTIONS), IDLE_TIMEOUT));
         try {
             Endpoint endpoint =
                     server.listen(
@@ -111,15 +111,15 @@ public final class SeataHeadFactory implements HeadFactory {
                     context.platform().threads().every("seata-undo-log", tick, cleaner::tick)
                             ::close);
             return new Running(server, endpoint, stops);
-        } catch (IOException taken) {
+        } catch (IOException bindFailure) {
             server.close();
-            throw taken;
+            throw bindFailure;
         }
     }
 
     /// Registers this node where the settings ask for it. Returns the steps that undo it, in order.
     private static List<Runnable> announce(
-            HeadContext context, @Nullable NodeAddress advertised, Endpoint endpoint)
+            HeadContext context, @Nullable SeataAddress advertised, Endpoint endpoint)
             throws IOException {
         List<Runnable> stops = new ArrayList<>();
         List<String> types = context.settings().list(SeataSettings.REGISTRY_TYPES);
@@ -127,9 +127,9 @@ public final class SeataHeadFactory implements HeadFactory {
             return stops;
         }
         String cluster = context.settings().text(SeataSettings.REGISTRY_CLUSTER);
-        NodeAddress address =
+        SeataAddress address =
                 advertised == null
-                        ? NodeAddress.of(reachable(endpoint.host()), endpoint.port())
+                        ? SeataAddress.of(reachableAddress(endpoint.host()), endpoint.port())
                         : advertised.withDefaultPort(endpoint.port());
         List<Announcer> announcers = new ArrayList<>();
         if (types.contains(SeataSettings.EUREKA)) {
@@ -152,7 +152,7 @@ public final class SeataHeadFactory implements HeadFactory {
     }
 
     /// Returns the bound address, or for a wildcard the first IPv4 address of a network interface.
-    private static InetAddress reachable(String boundHost) throws IOException {
+    private static InetAddress reachableAddress(String boundHost) throws IOException {
         InetAddress bound = InetAddress.getByName(boundHost);
         if (!bound.isAnyLocalAddress()) {
             return bound;

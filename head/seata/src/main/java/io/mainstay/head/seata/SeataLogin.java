@@ -3,7 +3,7 @@ package io.mainstay.head.seata;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Credentials;
 import io.mainstay.head.base.Verdict;
-import io.mainstay.head.seata.ConnectionPairs.Identity;
+import io.mainstay.head.seata.TmRmPairing.Identity;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ final class SeataLogin {
     private static final Pattern ACCESS_KEY = Pattern.compile("(?m)^ak=(.+)$");
 
     private final Authenticator authenticator;
-    private final ConnectionPairs pairs;
+    private final TmRmPairing pairs;
 
     /// Set while this connection counts as an authenticated TM.
     private @Nullable Identity tm;
@@ -29,14 +29,14 @@ final class SeataLogin {
 
     private boolean isClosed;
 
-    SeataLogin(Authenticator authenticator, ConnectionPairs pairs) {
+    SeataLogin(Authenticator authenticator, TmRmPairing pairs) {
         this.authenticator = authenticator;
         this.pairs = pairs;
     }
 
     /// @param host of the client
     /// @param done gets the reason for a rejection, or an empty string; called on `loop`
-    void check(Asked.Register register, String host, Executor loop, Consumer<String> done) {
+    void check(SeataRequest.Register register, String host, Executor loop, Consumer<String> done) {
         Identity key = new Identity(host, register.application(), register.group());
         Matcher accessKey = ACCESS_KEY.matcher(register.extra());
         if (!authenticator.required()) {
@@ -61,7 +61,7 @@ final class SeataLogin {
         if (!(verdict instanceof Verdict.Granted granted)) {
             return "its seata.access-key is not a valid token";
         }
-        if (!Rights.mayBegin(granted.principal())) {
+        if (!SeataAuthorizer.mayBegin(granted.principal())) {
             return "its token needs the role ADMIN, OPERATOR or SERVICE, and the namespace 'default'";
         }
         if (!isRm && tm == null && !isClosed) {
@@ -88,11 +88,11 @@ final class SeataLogin {
 
     /// Whether the client may send this request. An RM without a token cannot begin or end
     /// transactions.
-    boolean allows(Asked request) {
+    boolean allows(SeataRequest request) {
         return !isRestricted()
                 || switch (request) {
-                    case Asked.Branch _, Asked.BranchReport _, Asked.LockQuery _ -> true;
-                    case Asked.Merged merged -> merged.all().stream().allMatch(this::allows);
+                    case SeataRequest.BranchRegister _, SeataRequest.BranchReport _, SeataRequest.LockQuery _ -> true;
+                    case SeataRequest.Merged merged -> merged.all().stream().allMatch(this::allows);
                     default -> false;
                 };
     }

@@ -65,7 +65,7 @@ final class SeataSettings {
     static List<SettingViolation> check(SettingValues values) {
         List<SettingViolation> found = new ArrayList<>();
         String advertised = values.text(ADVERTISED_HOST);
-        if (!advertised.isEmpty() && NodeAddress.parse(advertised) == null) {
+        if (!advertised.isEmpty() && SeataAddress.parse(advertised) == null) {
             found.add(
                     invalid(
                             values,

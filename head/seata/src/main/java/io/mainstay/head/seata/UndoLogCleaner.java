@@ -1,7 +1,7 @@
 package io.mainstay.head.seata;
 
 import io.mainstay.platform.Clock;
-import io.mainstay.transactions.api.Transactions;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,16 +15,16 @@ final class UndoLogCleaner {
     /// How long after a database is registered it is cleaned for the first time, at most.
     private static final Duration FIRST_DELAY = Duration.ofMinutes(3);
 
-    private final Resources resources;
-    private final Transactions transactions;
+    private final SeataResourceRegistry resources;
+    private final GlobalTransactionCoordinator transactions;
     private final Clock clock;
     private final int keepDays;
     private final long intervalNanos;
     private final Map<String, Long> dueNanos = new HashMap<>();
 
     UndoLogCleaner(
-            Resources resources,
-            Transactions transactions,
+            SeataResourceRegistry resources,
+            GlobalTransactionCoordinator transactions,
             Clock clock,
             int keepDays,
             Duration interval) {
@@ -53,12 +53,12 @@ final class UndoLogCleaner {
 
     private void clean(String database) {
         byte[] body =
-                new Fields.Out(Kind.DELETE_UNDO_LOG)
-                        .number(BranchType.AT.number(), 1)
-                        .text(database)
-                        .number(days(keepDays, transactions.totals().oldestMs()), Short.BYTES)
-                        .done();
-        resources.find(new Target(BranchType.AT, "", database)).stream()
+                new SeataFields.Writer(SeataMessageType.DELETE_UNDO_LOG)
+                        .number(SeataBranchType.AT.number(), 1)
+                        .string(database)
+                        .number(days(keepDays, transactions.stats().oldestMs()), Short.BYTES)
+                        .toByteArray();
+        resources.find(new SeataBranchTarget(SeataBranchType.AT, "", database)).stream()
                 .findFirst()
                 .ifPresent(connection -> connection.sendOneWay(body));
     }

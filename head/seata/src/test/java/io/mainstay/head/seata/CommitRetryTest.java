@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.RowLocks;
-import io.mainstay.transactions.api.Terms;
+import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.Transactions;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,9 +34,9 @@ class CommitRetryTest {
     /// Commits while the first proposals have an unknown outcome and take 8 s of virtual time each.
     @SuppressWarnings("unchecked")
     private String commit(int unknownOutcomes) throws Exception {
-        Transactions transactions =
+        GlobalTransactionCoordinator transactions =
                 fake(
-                        Transactions.class,
+                        GlobalTransactionCoordinator.class,
                         (_, method, args) -> {
                             if (method.getName().equals("submit")) {
                                 ((Consumer<TransactionOutcome>) args[1])
@@ -46,7 +46,7 @@ class CommitRetryTest {
                                                                 "no leader")
                                                         : new TransactionOutcome.NotFound());
                             }
-                            return Terms.USUAL;
+                            return TransactionPolicy.DEFAULT;
                         });
         SeataCalls calls =
                 new SeataCalls(
@@ -56,8 +56,8 @@ class CommitRetryTest {
                         new SagaRecovery(transactions));
         CompletableFuture<String> end = new CompletableFuture<>();
         try (ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor()) {
-            calls.serve(
-                    new Asked.Commit("n:1:7"),
+            calls.handle(
+                    new SeataRequest.Commit("n:1:7"),
                     new SeataClient(
                             "2.5.0",
                             "shop",

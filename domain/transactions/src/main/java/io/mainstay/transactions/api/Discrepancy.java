@@ -1,7 +1,0 @@
-package io.mainstay.transactions.api;
-
-/// The log of transactions and a service do not agree.
-///
-/// @param service as it named itself
-/// @param what a sentence for people
-public record Discrepancy(String service, String gid, String branch, String what) {}

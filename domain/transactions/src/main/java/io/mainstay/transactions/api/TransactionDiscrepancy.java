@@ -1,0 +1,7 @@
+package io.mainstay.transactions.api;
+
+/// The log of transactions and a service do not agree.
+///
+/// @param service as it named itself
+/// @param what a sentence for people
+public record TransactionDiscrepancy(String service, String gid, String branch, String description) {}

@@ -1,0 +1,78 @@
+package io.mainstay.transactions.job.command;
+
+import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.transactions.api.ScheduledJob;
+
+import java.nio.ByteBuffer;
+
+/// One change of the jobs. Times are worked out by who proposes it: what a time zone says may differ between nodes.
+///
+/// ```
+/// 1 put    | job
+/// 2 remove | name
+/// 3 fired  | name | due | gid | next
+/// ```
+public sealed interface ScheduledJobCommand {
+
+    /// The [FormatLevel] at which these forms appeared.
+    int LEVEL = 2;
+
+    record Put(ScheduledJob job) implements ScheduledJobCommand {}
+
+    record Remove(String name) implements ScheduledJobCommand {}
+
+    /// The transaction of that time is there.
+    record Fired(String name, long dueMs, String gid, long nextMs) implements ScheduledJobCommand {}
+
+    static ByteBuffer encode(ScheduledJobCommand command) {
+        FieldWriter out = new FieldWriter(256);
+        switch (command) {
+            case Put(ScheduledJob job) -> write(out.number(1), job);
+            case Remove(String name) -> out.number(2).text(name);
+            case Fired(String name, long dueMs, String gid, long nextMs) ->
+                    out.number(3).text(name).number(dueMs).text(gid).number(nextMs);
+        }
+        return out.finish();
+    }
+
+    /// @throws io.mainstay.kernel.group.NewerFormatException if a later release wrote it
+    static ScheduledJobCommand decode(int level, ByteBuffer bytes) {
+        FormatLevel.requireSupported(level);
+        FieldReader in = new FieldReader(bytes);
+        long kind = in.number();
+        Check.that(kind >= 1 && kind <= 3, "no command about jobs is a %d", kind);
+        if (kind == 1) {
+            return new Put(read(in));
+        }
+        String name = in.text();
+        return kind == 2 ? new Remove(name) : new Fired(name, in.number(), in.text(), in.number());
+    }
+
+    static void write(FieldWriter out, ScheduledJob job) {
+        out.text(job.name())
+                .text(job.schedule())
+                .text(job.zone())
+                .text(job.target())
+                .text(job.payload())
+                .text(job.user())
+                .number(job.nextMs())
+                .number(job.lastMs())
+                .text(job.lastGid());
+    }
+
+    static ScheduledJob read(FieldReader in) {
+        return new ScheduledJob(
+                in.text(),
+                in.text(),
+                in.text(),
+                in.text(),
+                in.text(),
+                in.text(),
+                in.number(),
+                in.number(),
+                in.text());
+    }
+}

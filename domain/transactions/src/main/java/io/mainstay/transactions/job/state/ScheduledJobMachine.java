@@ -1,0 +1,74 @@
+package io.mainstay.transactions.job.state;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.transactions.api.ScheduledJob;
+import io.mainstay.transactions.api.JobOutcome;
+import io.mainstay.transactions.api.JobScheduler;
+import io.mainstay.transactions.job.command.ScheduledJobCommand;
+import io.mainstay.transactions.job.command.ScheduledJobCommand.Fired;
+import io.mainstay.transactions.job.command.ScheduledJobCommand.Put;
+import io.mainstay.transactions.job.command.ScheduledJobCommand.Remove;
+import io.mainstay.transactions.state.TableMachine;
+
+import java.nio.ByteBuffer;
+
+/// All jobs, in the first raft group with queues, where transactions are, too.
+public final class ScheduledJobMachine extends TableMachine<ScheduledJob, ScheduledJobCommand, JobOutcome> {
+
+    @Override
+    public MachineId id() {
+        return MachineId.JOBS;
+    }
+
+    @Override
+    public ScheduledJobCommand decode(int version, ByteBuffer command) {
+        return ScheduledJobCommand.decode(version, command);
+    }
+
+    @Override
+    public Applied<JobOutcome> apply(long offset, long timeMs, ScheduledJobCommand command) {
+        return Applied.of(
+                switch (command) {
+                    case Put(ScheduledJob job) -> set(job);
+                    case Remove(String name) ->
+                            remove(name) ? new JobOutcome.Done() : new JobOutcome.NotFound();
+                    case Fired fired -> recordRun(fired);
+                });
+    }
+
+    private JobOutcome set(ScheduledJob job) {
+        if (find(job.name()) == null && size() >= JobScheduler.MAX_JOBS) {
+            return new JobOutcome.Rejected(
+                    false, "there are %d jobs, the most there may be".formatted(size()));
+        }
+        put(job);
+        return new JobOutcome.Done();
+    }
+
+    /// Nothing happens if the job was changed meanwhile, or was told of it before.
+    private JobOutcome recordRun(Fired fired) {
+        ScheduledJob job = find(fired.name());
+        if (job == null || job.nextMs() != fired.dueMs()) {
+            return new JobOutcome.NotFound();
+        }
+        put(job.withLastRun(fired.dueMs(), fired.gid(), fired.nextMs()));
+        return new JobOutcome.Done();
+    }
+
+    @Override
+    protected String nameOf(ScheduledJob job) {
+        return job.name();
+    }
+
+    @Override
+    protected void write(FieldWriter out, ScheduledJob job) {
+        ScheduledJobCommand.write(out, job);
+    }
+
+    @Override
+    protected ScheduledJob read(FieldReader in) {
+        return ScheduledJobCommand.read(in);
+    }
+}

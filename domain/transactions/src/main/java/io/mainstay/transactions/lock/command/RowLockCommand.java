@@ -1,0 +1,58 @@
+package io.mainstay.transactions.lock.command;
+
+import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.FormatLevel;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// One change of the rows of a raft group's databases.
+///
+/// ```
+/// kind (1 acquire, 2 release) | database | gid | number of rows | rows
+/// ```
+public sealed interface RowLockCommand {
+
+    /// The [FormatLevel] at which these forms appeared.
+    int LEVEL = 2;
+
+    String database();
+
+    String gid();
+
+    List<String> rows();
+
+    /// Takes all rows or none.
+    record Acquire(String database, String gid, List<String> rows) implements RowLockCommand {}
+
+    /// Frees the rows that the transaction has; without rows all of them.
+    record Release(String database, String gid, List<String> rows) implements RowLockCommand {}
+
+    static ByteBuffer encode(RowLockCommand command) {
+        FieldWriter out = new FieldWriter(64 + 32 * command.rows().size());
+        out.number(command instanceof Acquire ? 1 : 2)
+                .text(command.database())
+                .text(command.gid())
+                .number(command.rows().size());
+        command.rows().forEach(out::text);
+        return out.finish();
+    }
+
+    /// @throws io.mainstay.kernel.group.NewerFormatException if a later release wrote it
+    static RowLockCommand decode(int level, ByteBuffer bytes) {
+        FormatLevel.requireSupported(level);
+        FieldReader in = new FieldReader(bytes);
+        long kind = in.number();
+        Check.that(kind == 1 || kind == 2, "no command about rows is a %d", kind);
+        String database = in.text();
+        String gid = in.text();
+        List<String> rows = new ArrayList<>();
+        for (int remaining = in.count(1); remaining > 0; remaining--) {
+            rows.add(in.text());
+        }
+        return kind == 1 ? new Acquire(database, gid, rows) : new Release(database, gid, rows);
+    }
+}

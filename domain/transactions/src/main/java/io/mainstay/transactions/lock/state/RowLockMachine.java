@@ -1,0 +1,196 @@
+package io.mainstay.transactions.lock.state;
+
+import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.transactions.api.RowLocks.LockOutcome;
+import io.mainstay.transactions.api.RowLocks.LockOutcome.Granted;
+import io.mainstay.transactions.api.RowLocks.LockOutcome.Locked;
+import io.mainstay.transactions.lock.command.RowLockCommand;
+import io.mainstay.transactions.lock.command.RowLockCommand.Acquire;
+import io.mainstay.transactions.lock.command.RowLockCommand.Release;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32C;
+
+/// The rows that global transactions have in the databases of one raft group. A row has one owner.
+public final class RowLockMachine implements StateMachine<RowLockCommand, LockOutcome> {
+
+    private static final int SNAPSHOT_VERSION = 1;
+
+    /// A row of a database.
+    public record Row(String database, String name) implements Comparable<Row> {
+
+        @Override
+        public int compareTo(Row other) {
+            int order = database.compareTo(other.database);
+            return order != 0 ? order : name.compareTo(other.name);
+        }
+    }
+
+    private final TreeMap<Row, String> owners = new TreeMap<>();
+    private final TreeMap<String, TreeSet<Row>> byOwner = new TreeMap<>();
+
+    /// What readers do not see yet.
+    private final List<Row> changed = new ArrayList<>();
+
+    private volatile Map<Row, String> view = new ConcurrentHashMap<>();
+    private boolean restored;
+
+    /// Written by the apply thread only.
+    private final AtomicLong nameChars = new AtomicLong();
+
+    /// Returns the total length of the locked rows' names. Any thread.
+    public long nameChars() {
+        return nameChars.get();
+    }
+
+    /// Who has a row, as readers see it. Any thread.
+    public @Nullable String owner(String database, String row) {
+        return view.get(new Row(database, row));
+    }
+
+    /// All rows with their owners, for readers of any thread; may change while it is looked at.
+    public Map<Row, String> all() {
+        return view;
+    }
+
+    @Override
+    public MachineId id() {
+        return MachineId.ROW_LOCKS;
+    }
+
+    @Override
+    public RowLockCommand decode(int version, ByteBuffer command) {
+        return RowLockCommand.decode(version, command);
+    }
+
+    @Override
+    public Applied<LockOutcome> apply(long offset, long timeMs, RowLockCommand command) {
+        return Applied.of(
+                switch (command) {
+                    case Acquire acquire -> acquire(acquire);
+                    case Release release -> release(release);
+                });
+    }
+
+    private LockOutcome acquire(Acquire command) {
+        List<String> newlyLocked = new ArrayList<>();
+        for (String name : command.rows()) {
+            String owner = owners.get(new Row(command.database(), name));
+            if (owner == null) {
+                newlyLocked.add(name);
+            } else if (!owner.equals(command.gid())) {
+                return new Locked(name, owner);
+            }
+        }
+        for (String name : newlyLocked) {
+            Row row = new Row(command.database(), name);
+            if (owners.put(row, command.gid()) == null) {
+                nameChars.addAndGet(name.length());
+            }
+            byOwner.computeIfAbsent(command.gid(), _ -> new TreeSet<>()).add(row);
+            changed.add(row);
+        }
+        return new Granted(newlyLocked);
+    }
+
+    private LockOutcome release(Release release) {
+        TreeSet<Row> owned = byOwner.get(release.gid());
+        if (owned != null) {
+            List<Row> released = new ArrayList<>();
+            TreeSet<String> requested = new TreeSet<>(release.rows());
+            for (Row row : owned) {
+                if (row.database().equals(release.database())
+                        && (requested.isEmpty() || requested.contains(row.name()))) {
+                    released.add(row);
+                }
+            }
+            for (Row row : released) {
+                owners.remove(row);
+                nameChars.addAndGet(-row.name().length());
+                owned.remove(row);
+                changed.add(row);
+            }
+            if (owned.isEmpty()) {
+                byOwner.remove(release.gid());
+            }
+        }
+        return new Granted(List.of());
+    }
+
+    @Override
+    public void publish(long appliedOffset) {
+        if (restored) {
+            view = new ConcurrentHashMap<>(owners);
+            restored = false;
+        } else {
+            for (Row row : changed) {
+                String owner = owners.get(row);
+                if (owner == null) {
+                    view.remove(row);
+                } else {
+                    view.put(row, owner);
+                }
+            }
+        }
+        changed.clear();
+    }
+
+    @Override
+    public void snapshot(SnapshotSink sink) {
+        FieldWriter out = new FieldWriter(64 << 10);
+        owners.forEach(
+                (row, owner) -> {
+                    out.text(row.database()).text(row.name()).text(owner);
+                    if (out.bytesWritten() >= 64 << 10) {
+                        sink.write(out.take());
+                    }
+                });
+        sink.write(out.take());
+    }
+
+    @Override
+    public void restore(int version, ByteBuffer section) {
+        Check.that(version == SNAPSHOT_VERSION, "rows of version %d", version);
+        owners.clear();
+        byOwner.clear();
+        changed.clear();
+        nameChars.set(0);
+        // Many rows have the same database and owner, which must not take heap for each of them.
+        Map<String, String> interned = new HashMap<>();
+        FieldReader in = new FieldReader(section);
+        while (in.hasMore()) {
+            Row row = new Row(interned.computeIfAbsent(in.text(), text -> text), in.text());
+            String owner = interned.computeIfAbsent(in.text(), text -> text);
+            nameChars.addAndGet(row.name().length());
+            owners.put(row, owner);
+            byOwner.computeIfAbsent(owner, _ -> new TreeSet<>()).add(row);
+        }
+        restored = true;
+    }
+
+    @Override
+    public int snapshotVersion() {
+        return SNAPSHOT_VERSION;
+    }
+
+    @Override
+    public long digest() {
+        CRC32C crc = new CRC32C();
+        snapshot(crc::update);
+        return crc.getValue();
+    }
+}

@@ -1,0 +1,98 @@
+package io.mainstay.transactions.service;
+
+import io.mainstay.kernel.group.CommandBatcher;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
+import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.StateMachine;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// A machine of little state in the first raft group with queues, and the way there. Thread-safe.
+///
+/// @param <R> what becomes of a command
+final class FirstGroupTable<R> {
+
+    private static final int GROUP = GroupKind.QUEUES.id(1);
+    private static final long MAX_PENDING_BYTES = 16L << 20;
+
+    private record Proposer<R>(RaftGroup group, CommandBatcher<R> commands) {}
+
+    private final StateMachine<?, R> machine;
+    private final int level;
+    private final Function<String, R> rejected;
+    private final Function<String, R> unknown;
+    private volatile @Nullable Proposer<R> proposer;
+
+    /// @param level of its commands
+    /// @param refused what a command becomes that did not happen, and may later
+    /// @param unknown what one becomes that may have happened
+    FirstGroupTable(
+            StateMachine<?, R> machine,
+            int level,
+            Function<String, R> rejected,
+            Function<String, R> unknown) {
+        this.machine = machine;
+        this.level = level;
+        this.rejected = rejected;
+        this.unknown = unknown;
+    }
+
+    List<StateMachine<?, ?>> machines(GroupInfo info) {
+        return info.id() == GROUP ? List.of(machine) : List.of();
+    }
+
+    void start(RaftGroups groups) {
+        FailureReplyFactory<R> unanswered =
+                new FailureReplyFactory<>() {
+                    @Override
+                    public R rejected(ProposalOutcome.Rejected reason) {
+                        return rejected.apply(reason.message());
+                    }
+
+                    @Override
+                    public R unknown(String reason) {
+                        return unknown.apply(reason);
+                    }
+                };
+        for (RaftGroup hosted : groups.hosted(GroupKind.QUEUES)) {
+            if (hosted.id() == GROUP) {
+                proposer =
+                        new Proposer<>(
+                                hosted,
+                                new CommandBatcher<>(
+                                        hosted, machine.id(), MAX_PENDING_BYTES, unanswered));
+            }
+        }
+    }
+
+    /// @param freeing it takes something away, so it is taken when the disk is full
+    void submit(ByteBuffer command, boolean freesSpace, Consumer<R> done) {
+        Proposer<R> current = proposer;
+        if (current == null) {
+            done.accept(rejected.apply("this is not served here, or not yet"));
+        } else {
+            current.commands().submit(level, command, freesSpace, done);
+        }
+    }
+
+    /// Calls `ready` when the machine shows everything that was acknowledged before, on whichever node.
+    void read(Runnable ready, Consumer<String> failed) {
+        Proposer<R> current = proposer;
+        if (current == null) {
+            failed.accept("this is not served here, or not yet");
+        } else {
+            current.group()
+                    .awaitReadable(
+                            ready, _ -> failed.accept("no majority says what the topics are"));
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.mainstay.transactions.service;
+
+import com.cronutils.model.Cron;
+import com.cronutils.model.CronType;
+import com.cronutils.model.definition.CronDefinitionBuilder;
+import com.cronutils.model.time.ExecutionTime;
+import com.cronutils.parser.CronParser;
+
+import io.mainstay.transactions.api.ScheduledJob;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+
+/// When a job is due: fields of cron, or one time.
+final class JobSchedule {
+
+    private final @Nullable Instant once;
+    private final @Nullable ExecutionTime executionTime;
+    private final ZoneId zone;
+
+    private JobSchedule(@Nullable Instant once, @Nullable ExecutionTime executionTime, ZoneId zone) {
+        this.once = once;
+        this.executionTime = executionTime;
+        this.zone = zone;
+    }
+
+    /// @throws IllegalArgumentException with a sentence for people
+    static JobSchedule parse(String text, String zone) {
+        ZoneId zoneId;
+        try {
+            zoneId = ZoneId.of(zone);
+        } catch (DateTimeException e) {
+            throw new IllegalArgumentException(
+                    "there is no time zone '%s'; one is Europe/Berlin".formatted(zone), e);
+        }
+        if (text.indexOf('T') > 0) {
+            try {
+                return new JobSchedule(OffsetDateTime.parse(text).toInstant(), null, zoneId);
+            } catch (DateTimeException e) {
+                throw new IllegalArgumentException(
+                        "'%s' is no time such as 2026-12-24T18:00:00Z".formatted(text), e);
+            }
+        }
+        try {
+            Cron cron =
+                    new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX))
+                            .parse(text);
+            return new JobSchedule(null, ExecutionTime.forCron(cron), zoneId);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "'%s' is no schedule such as '30 3 * * *' (minute, hour, day, month, day of the week): %s"
+                            .formatted(text, e.getMessage()),
+                    e);
+        }
+    }
+
+    /// The first time after `afterMs`, Unix time; [Job#NEVER] if there is none.
+    long next(long afterMs) {
+        if (once != null) {
+            return once.toEpochMilli() > afterMs ? once.toEpochMilli() : ScheduledJob.NEVER;
+        }
+        if (executionTime == null) {
+            return ScheduledJob.NEVER;
+        }
+        ZonedDateTime after = Instant.ofEpochMilli(afterMs).atZone(zone);
+        return executionTime.nextExecution(after)
+                .map(time -> time.toInstant().toEpochMilli())
+                .orElse(ScheduledJob.NEVER);
+    }
+}

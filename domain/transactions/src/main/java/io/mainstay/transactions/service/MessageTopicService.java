@@ -1,0 +1,201 @@
+package io.mainstay.transactions.service;
+
+import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.MessageTopic;
+import io.mainstay.transactions.api.MessageTopic.Subscriber;
+import io.mainstay.transactions.api.MessageTopics;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.MessageTopicOutcome;
+import io.mainstay.transactions.api.MessageTopicOutcome.Rejected;
+import io.mainstay.transactions.api.TransactionLimits;
+import io.mainstay.transactions.api.TransactionOutcome;
+import io.mainstay.transactions.api.TransactionOutcome.Reason;
+import io.mainstay.transactions.topic.command.MessageTopicCommand;
+import io.mainstay.transactions.topic.state.MessageTopicMachine;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// [MessageTopics] over the machine that keeps them. It also makes the branches of a message to a topic: one for each subscriber.
+final class MessageTopicService implements MessageTopics {
+
+    private static final String PREFIX = SCHEME + "://";
+    private static final String BYTES_PREFIX = BYTES_SCHEME + "://";
+
+    private final MessageTopicMachine machine = new MessageTopicMachine();
+    private final FirstGroupTable<MessageTopicOutcome> table =
+            new FirstGroupTable<>(
+                    machine,
+                    MessageTopicCommand.LEVEL,
+                    reason -> new Rejected(true, reason),
+                    MessageTopicOutcome.Unknown::new);
+    private final BranchCallerRegistry callers;
+
+    MessageTopicService(BranchCallerRegistry callers) {
+        this.callers = callers;
+    }
+
+    List<StateMachine<?, ?>> machines(GroupInfo group) {
+        return table.machines(group);
+    }
+
+    void start(RaftGroups groups) {
+        table.start(groups);
+    }
+
+    @Override
+    public List<MessageTopic> all() {
+        return machine.all();
+    }
+
+    @Override
+    public void subscribe(
+            String topic, String address, String remark, Consumer<MessageTopicOutcome> done) {
+        Optional<String> problem = validateSubscription(topic, address, remark);
+        if (problem.isPresent()) {
+            done.accept(new Rejected(false, problem.get()));
+        } else {
+            table.submit(
+                    MessageTopicCommand.encode(
+                            new MessageTopicCommand.Subscribe(topic, new Subscriber(address, remark))),
+                    false,
+                    done);
+        }
+    }
+
+    private Optional<String> validateSubscription(String topic, String address, String remark) {
+        if (!TransactionLimits.isValidGid(topic) || topic.contains("/")) {
+            return Optional.of(
+                    "the name of a topic has 1 to %d characters without spaces and slashes"
+                            .formatted(TransactionLimits.MAX_GID_LENGTH));
+        }
+        if (address.isEmpty() || address.length() > TransactionLimits.MAX_TARGET_LENGTH) {
+            return Optional.of(
+                    "the address of a subscriber has 1 to %d characters"
+                            .formatted(TransactionLimits.MAX_TARGET_LENGTH));
+        }
+        return remark.length() > MAX_REMARK_LENGTH
+                ? Optional.of("a remark has at most %d characters".formatted(MAX_REMARK_LENGTH))
+                : callers.validateTarget(address);
+    }
+
+    @Override
+    public void unsubscribe(String topic, String address, Consumer<MessageTopicOutcome> done) {
+        table.submit(MessageTopicCommand.encode(new MessageTopicCommand.Unsubscribe(topic, address)), true, done);
+    }
+
+    @Override
+    public void delete(String topic, Consumer<MessageTopicOutcome> done) {
+        table.submit(MessageTopicCommand.encode(new MessageTopicCommand.Delete(topic)), true, done);
+    }
+
+    private static boolean isTopic(TransactionBranch branch) {
+        return branch.forward().target().startsWith(PREFIX) || isBinaryTopic(branch);
+    }
+
+    private static boolean isBinaryTopic(TransactionBranch branch) {
+        return branch.forward().target().startsWith(BYTES_PREFIX);
+    }
+
+    static boolean hasTopics(TransactionDraft draft) {
+        return draft.mode() == TransactionMode.MESSAGE
+                && draft.branches().stream().anyMatch(MessageTopicService::isTopic);
+    }
+
+    /// Gives the draft on with the subscribers' addresses in place of each topic, or says why there are none.
+    void resolve(TransactionDraft draft, Consumer<TransactionDraft> onResolved, Consumer<TransactionOutcome> onRejected) {
+        table.read(
+                () -> {
+                    TransactionDraft expanded;
+                    try {
+                        expanded = withSubscribers(draft, machine.all());
+                    } catch (IllegalArgumentException invalid) {
+                        onRejected.accept(
+                                new TransactionOutcome.Rejected(
+                                        Reason.INVALID, String.valueOf(invalid.getMessage())));
+                        return;
+                    }
+                    onResolved.accept(expanded);
+                },
+                reason -> onRejected.accept(new TransactionOutcome.Rejected(Reason.UNAVAILABLE, reason)));
+    }
+
+    /// One subscriber does not wait for another; what follows the topic waits for all.
+    ///
+    /// @throws IllegalArgumentException if a topic has no subscribers; its message is a sentence
+    static TransactionDraft withSubscribers(TransactionDraft draft, List<MessageTopic> topics) {
+        List<List<Integer>> indexesByStep = new ArrayList<>();
+        List<TransactionBranch> all = new ArrayList<>();
+        for (TransactionBranch branch : draft.branches()) {
+            List<String> addresses =
+                    isTopic(branch)
+                            ? subscribers(branch.forward().target(), topics)
+                            : List.of(branch.forward().target());
+            List<Integer> predecessors =
+                    branch.predecessors().stream().flatMap(index -> indexesByStep.get(index).stream()).toList();
+            List<Integer> indexes = new ArrayList<>();
+            for (String address : addresses) {
+                indexes.add(all.size());
+                all.add(
+                        new TransactionBranch(
+                                addresses.size() == 1
+                                        ? branch.id()
+                                        : "%s-%02d".formatted(branch.id(), indexes.size()),
+                                isTopic(branch) ? payload(branch, address) : branch.payload(),
+                                predecessors,
+                                BranchLeg.to(address),
+                                branch.backward()));
+            }
+            indexesByStep.add(indexes);
+        }
+        return draft.withBranches(all);
+    }
+
+    /// What the subscriber gets: each takes either bytes or a text, whatever the message was sent as.
+    private static String payload(TransactionBranch topic, String address) {
+        boolean acceptsBytes = TransactionBranch.acceptsBytes(address);
+        if (isBinaryTopic(topic) == acceptsBytes) {
+            return topic.payload();
+        }
+        if (acceptsBytes) {
+            return Base64.getEncoder()
+                    .encodeToString(topic.payload().getBytes(StandardCharsets.UTF_8));
+        }
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(Base64.getDecoder().decode(topic.payload())))
+                    .toString();
+        } catch (CharacterCodingException notUtf8) {
+            throw new IllegalArgumentException(
+                    "The message is no text in UTF-8, and its subscriber %s takes no bytes."
+                            .formatted(address),
+                    notUtf8);
+        }
+    }
+
+    private static List<String> subscribers(String target, List<MessageTopic> topics) {
+        String name = target.substring(target.indexOf("://") + "://".length());
+        List<String> addresses =
+                topics.stream()
+                        .filter(topic -> topic.name().equals(name))
+                        .flatMap(topic -> topic.subscribers().stream())
+                        .map(Subscriber::address)
+                        .toList();
+        if (addresses.isEmpty()) {
+            throw new IllegalArgumentException("The topic %s has no subscribers.".formatted(name));
+        }
+        return addresses;
+    }
+}

@@ -1,0 +1,122 @@
+package io.mainstay.transactions.service;
+
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDiscrepancy;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.BranchOperation;
+import io.mainstay.transactions.api.ReconciliationReport;
+import io.mainstay.transactions.api.ReconciliationReport.Row;
+import io.mainstay.transactions.api.TransactionStatus;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+
+/// Compares what services report with the log.
+final class TransactionReconciler {
+
+    /// Of one report.
+    private static final int MAX_DISCREPANCIES = 1_000;
+
+    /// A row and its transaction may be stamped so far apart.
+    private static final long MARGIN_MS = 1_000;
+
+    private TransactionReconciler() {}
+
+    /// What the log has.
+    ///
+    /// @param all in no order
+    /// @param find by gid, `null` if there is none
+    /// @param complete whether none of the reported while was forgotten
+    record LogView(
+            Iterable<GlobalTransaction> all,
+            Function<String, @Nullable GlobalTransaction> find,
+            boolean isComplete,
+            long nowMs) {}
+
+    static List<TransactionDiscrepancy> reconcile(ReconciliationReport report, LogView log) {
+        List<TransactionDiscrepancy> found = new ArrayList<>();
+        Set<Row> rows = new HashSet<>(report.rows());
+        long untilMs = log.nowMs - report.ageMs() - MARGIN_MS;
+        long fromMs = log.nowMs - report.ageMs() - report.windowMs() + MARGIN_MS;
+        for (GlobalTransaction each : log.all) {
+            if (each.hasEnded()
+                    && each.mode() != TransactionMode.XA
+                    && each.mode() != TransactionMode.STATE_MACHINE
+                    && each.mode() != TransactionMode.WORKFLOW
+                    && each.createdMs() >= fromMs
+                    && each.changedMs() <= untilMs) {
+                each.branches()
+                        .forEach(branch -> checkBranch(report.service(), each, branch, rows, found));
+            }
+        }
+        if (log.isComplete) {
+            for (Row row : report.rows()) {
+                if (log.find.apply(row.gid()) == null) {
+                    found.add(
+                            new TransactionDiscrepancy(
+                                    report.service(),
+                                    row.gid(),
+                                    row.branch(),
+                                    "the service did '%s' for a transaction that is not in the log"
+                                            .formatted(row.op())));
+                }
+            }
+        }
+        return List.copyOf(found.subList(0, Math.min(MAX_DISCREPANCIES, found.size())));
+    }
+
+    private static void checkBranch(
+            String service,
+            GlobalTransaction transaction,
+            TransactionBranch branch,
+            Set<Row> rows,
+            List<TransactionDiscrepancy> found) {
+        boolean isForward = transaction.status() == TransactionStatus.SUCCEEDED;
+        BranchLeg leg = isForward ? branch.forward() : branch.backward();
+        TransactionMode mode = transaction.mode();
+        if (!belongsTo(service, leg.target())) {
+            return;
+        }
+        String expectedOp = opName(isForward ? mode.forward() : mode.backward());
+        boolean isReported = rows.contains(new Row(transaction.gid(), branch.id(), expectedOp));
+        if (leg.state() == BranchLeg.State.SUCCEEDED && !isReported) {
+            found.add(
+                    new TransactionDiscrepancy(
+                            service,
+                            transaction.gid(),
+                            branch.id(),
+                            "the service answered '%s' with success and has no note of it"
+                                    .formatted(expectedOp)));
+        }
+        String firstPhaseOp = mode == TransactionMode.TCC ? "try" : opName(BranchOperation.ACTION);
+        if (!isForward
+                && !isReported
+                && leg.state() != BranchLeg.State.SUCCEEDED
+                && rows.contains(new Row(transaction.gid(), branch.id(), firstPhaseOp))) {
+            found.add(
+                    new TransactionDiscrepancy(
+                            service,
+                            transaction.gid(),
+                            branch.id(),
+                            "the service did '%s' and never '%s', and the transaction has failed"
+                                    .formatted(firstPhaseOp, expectedOp)));
+        }
+    }
+
+    private static String opName(BranchOperation op) {
+        return op.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static boolean belongsTo(String service, String target) {
+        String prefix = service.endsWith("/") ? service : service + "/";
+        return target.regionMatches(true, 0, prefix, 0, prefix.length());
+    }
+}

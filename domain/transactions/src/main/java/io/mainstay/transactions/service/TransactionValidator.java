@@ -1,0 +1,102 @@
+package io.mainstay.transactions.service;
+
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionLimits;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// What is wrong with a request, before it goes to the log: a sentence for its sender.
+final class TransactionValidator {
+
+    static final String INVALID_GID_MESSAGE =
+            "A gid has 1 to %d characters, none of them a space or a control character."
+                    .formatted(TransactionLimits.MAX_GID_LENGTH);
+
+    private TransactionValidator() {}
+
+    static Optional<String> validate(TransactionDraft draft, BranchCallerRegistry callers) {
+        if (!TransactionLimits.isValidGid(draft.gid())) {
+            return Optional.of(INVALID_GID_MESSAGE);
+        }
+        Optional<String> policy = validate(draft.policy());
+        if (policy.isPresent()) {
+            return policy;
+        }
+        List<TransactionBranch> branches = draft.branches();
+        if (branches.size() > TransactionLimits.MAX_BRANCHES) {
+            return Optional.of(
+                    "A transaction has at most %d branches, not %d."
+                            .formatted(TransactionLimits.MAX_BRANCHES, branches.size()));
+        }
+        Set<String> ids = new HashSet<>();
+        for (TransactionBranch branch : branches) {
+            Optional<String> problem = validate(branch, callers);
+            if (problem.isPresent()) {
+                return problem;
+            }
+            if (!ids.add(branch.id())) {
+                return Optional.of("Two branches are called %s.".formatted(branch.id()));
+            }
+        }
+        if (draft.mode() == TransactionMode.SAGA && !isAcyclic(branches)) {
+            return Optional.of("The branches wait for each other in a circle: see their order.");
+        }
+        return callers.validateTarget(draft.checkTarget());
+    }
+
+    private static Optional<String> validate(TransactionPolicy policy) {
+        long max =
+                Math.max(
+                        Math.max(policy.timeoutMs(), policy.requestMs()),
+                        Math.max(
+                                Math.max(policy.retryMs(), policy.maxRetryMs()),
+                                policy.delayMs()));
+        long min =
+                Math.min(
+                        Math.min(policy.timeoutMs(), policy.delayMs()),
+                        Math.min(policy.requestMs() - 1, policy.retryMs() - 1));
+        return min < 0 || max > TransactionLimits.MAX_DURATION_MS || policy.retryLimit() < 0
+                ? Optional.of("Times and limits are not below 0, and at most a year.")
+                : Optional.empty();
+    }
+
+    static Optional<String> validate(TransactionBranch branch, BranchCallerRegistry callers) {
+        if (!TransactionLimits.isValidBranchId(branch.id())) {
+            return Optional.of(
+                    "A branch id has 1 to %d characters without spaces."
+                            .formatted(TransactionLimits.MAX_BRANCH_ID_LENGTH));
+        }
+        for (BranchLeg leg : List.of(branch.forward(), branch.backward())) {
+            if (leg.target().length() > TransactionLimits.MAX_TARGET_LENGTH) {
+                return Optional.of(
+                        "The address of a branch has at most %d characters."
+                                .formatted(TransactionLimits.MAX_TARGET_LENGTH));
+            }
+            Optional<String> problem = callers.validateTarget(leg.target());
+            if (problem.isPresent()) {
+                return problem;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Whether each branch can have its turn at some time.
+    private static boolean isAcyclic(List<TransactionBranch> branches) {
+        Set<Integer> done = new HashSet<>();
+        boolean hasProgress = true;
+        while (hasProgress) {
+            hasProgress = false;
+            for (int i = 0; i < branches.size(); i++) {
+                hasProgress |= done.containsAll(branches.get(i).predecessors()) && done.add(i);
+            }
+        }
+        return done.size() == branches.size();
+    }
+}

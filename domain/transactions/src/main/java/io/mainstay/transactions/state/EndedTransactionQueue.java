@@ -1,0 +1,43 @@
+package io.mainstay.transactions.state;
+
+import io.mainstay.transactions.api.GlobalTransaction;
+
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+
+/// Transactions that have ended, by when they did and then by number. They come nearly in that order, so only those of the last millisecond are sorted.
+final class EndedTransactionQueue {
+
+    static final Comparator<GlobalTransaction> ORDER =
+            (one, other) ->
+                    one.changedMs() != other.changedMs()
+                            ? Long.compare(one.changedMs(), other.changedMs())
+                            : Long.compare(one.number(), other.number());
+
+    private final ArrayDeque<GlobalTransaction> earlier = new ArrayDeque<>();
+    private final PriorityQueue<GlobalTransaction> latest = new PriorityQueue<>(ORDER);
+
+    /// @param ended not before any other one did
+    void add(GlobalTransaction ended) {
+        while (!latest.isEmpty() && latest.element().changedMs() < ended.changedMs()) {
+            earlier.add(latest.remove());
+        }
+        latest.add(ended);
+    }
+
+    int size() {
+        return earlier.size() + latest.size();
+    }
+
+    /// When the first one ended; [Long#MAX_VALUE] if there is none.
+    long oldestEndMs() {
+        return size() == 0
+                ? Long.MAX_VALUE
+                : (earlier.isEmpty() ? latest : earlier).element().changedMs();
+    }
+
+    GlobalTransaction removeFirst() {
+        return (earlier.isEmpty() ? latest : earlier).remove();
+    }
+}

@@ -1,0 +1,76 @@
+package io.mainstay.transactions.state;
+
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionStatus;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/// All legs of a global transaction by their numbers, which [io.mainstay.transactions.api.BranchCall] and its answer bear.
+///
+/// ```
+/// 0: the question to a message's sender | 1: forward of the first branch | 2: backward of it | 3: forward of the second …
+/// ```
+final class LegTable {
+
+    static final int CHECK = 0;
+
+    private final BranchLeg[] legs;
+
+    LegTable(GlobalTransaction transaction) {
+        List<TransactionBranch> branches = transaction.branches();
+        legs = new BranchLeg[1 + 2 * branches.size()];
+        legs[CHECK] = transaction.check();
+        for (int i = 0; i < branches.size(); i++) {
+            legs[forward(i)] = branches.get(i).forward();
+            legs[backward(i)] = branches.get(i).backward();
+        }
+    }
+
+    static int forward(int branch) {
+        return 2 * branch + 1;
+    }
+
+    static int backward(int branch) {
+        return 2 * branch + 2;
+    }
+
+    static boolean isForward(int number) {
+        return number % 2 == 1;
+    }
+
+    /// The branch's place, from 0.
+    static int branchOf(int number) {
+        return (number - 1) / 2;
+    }
+
+    int count() {
+        return legs.length;
+    }
+
+    BranchLeg get(int number) {
+        return legs[number];
+    }
+
+    /// `null` if there is no such number.
+    @Nullable BranchLeg find(int number) {
+        return number >= 0 && number < legs.length ? legs[number] : null;
+    }
+
+    void put(int number, BranchLeg leg) {
+        legs[number] = leg;
+    }
+
+    /// Whether the leg is what that status is about.
+    static boolean isActiveIn(TransactionStatus status, int number) {
+        return switch (status) {
+            case PREPARED -> number == CHECK;
+            case SUBMITTED -> number != CHECK && isForward(number);
+            case ABORTING -> number != CHECK && !isForward(number);
+            case SUCCEEDED, FAILED -> false;
+        };
+    }
+}

@@ -1,0 +1,54 @@
+package io.mainstay.transactions.state;
+
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionStatus;
+
+/// When time alone changes a global transaction.
+///
+/// @param old the transaction before the present change
+record TransactionDeadlines(GlobalTransaction old) {
+
+    /// Whether its owner has had its time.
+    boolean hasTimedOut(long nowMs) {
+        long timeoutMs = old.policy().timeoutMs();
+        return timeoutMs > 0 && nowMs >= timeoutStartMs(old.changedMs()) + timeoutMs;
+    }
+
+    /// A workflow may take its time as long as its program is heard.
+    private long timeoutStartMs(long lastReportMs) {
+        return old.mode() == TransactionMode.WORKFLOW ? lastReportMs : old.createdMs();
+    }
+
+    /// @param status after the change, as the legs
+    /// @return [Long#MAX_VALUE] if nothing is due
+    long nextDueMs(TransactionStatus status, LegTable legs, long nowMs) {
+        if (status.isFinal()) {
+            return Long.MAX_VALUE;
+        }
+        long next = Long.MAX_VALUE;
+        for (int number = 0; number < legs.count(); number++) {
+            BranchLeg leg = legs.get(number);
+            if (LegTable.isActiveIn(status, number) && leg.state() == BranchLeg.State.PAUSED) {
+                next = Math.min(next, leg.atMs());
+            }
+        }
+        if (old.policy().timeoutMs() > 0 && isTimeoutPending(status, legs, nowMs)) {
+            next = Math.min(next, timeoutStartMs(nowMs) + old.policy().timeoutMs());
+        }
+        long earliestMs = old.createdMs() + old.policy().delayMs();
+        return status == TransactionStatus.SUBMITTED && nowMs < earliestMs ? Math.min(next, earliestMs) : next;
+    }
+
+    /// Whether the time-out is still to come.
+    private boolean isTimeoutPending(TransactionStatus status, LegTable legs, long nowMs) {
+        if (old.mode() == TransactionMode.WORKFLOW) {
+            // Afterwards its program is called again after pauses.
+            return legs.get(LegTable.CHECK).state() == BranchLeg.State.WAITING;
+        }
+        boolean mayTimeOut =
+                status == TransactionStatus.PREPARED || status == TransactionStatus.SUBMITTED && old.mode() == TransactionMode.SAGA;
+        return mayTimeOut && !hasTimedOut(nowMs);
+    }
+}

@@ -1,0 +1,110 @@
+package io.mainstay.transactions.topic.state;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.transactions.api.MessageTopic;
+import io.mainstay.transactions.api.MessageTopic.Subscriber;
+import io.mainstay.transactions.api.MessageTopics;
+import io.mainstay.transactions.api.MessageTopicOutcome;
+import io.mainstay.transactions.api.MessageTopicOutcome.Done;
+import io.mainstay.transactions.api.MessageTopicOutcome.NotFound;
+import io.mainstay.transactions.api.MessageTopicOutcome.Rejected;
+import io.mainstay.transactions.state.TableMachine;
+import io.mainstay.transactions.topic.command.MessageTopicCommand;
+import io.mainstay.transactions.topic.command.MessageTopicCommand.Delete;
+import io.mainstay.transactions.topic.command.MessageTopicCommand.Subscribe;
+import io.mainstay.transactions.topic.command.MessageTopicCommand.Unsubscribe;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// All topics of messages with their subscribers, in the first raft group with queues.
+public final class MessageTopicMachine extends TableMachine<MessageTopic, MessageTopicCommand, MessageTopicOutcome> {
+
+    @Override
+    public MachineId id() {
+        return MachineId.MESSAGE_TOPICS;
+    }
+
+    @Override
+    public MessageTopicCommand decode(int version, ByteBuffer command) {
+        return MessageTopicCommand.decode(version, command);
+    }
+
+    @Override
+    public Applied<MessageTopicOutcome> apply(long offset, long timeMs, MessageTopicCommand command) {
+        return Applied.of(
+                switch (command) {
+                    case Subscribe(String topic, Subscriber subscriber) ->
+                            subscribe(topic, subscriber);
+                    case Unsubscribe(String topic, String address) -> unsubscribe(topic, address);
+                    case Delete(String topic) -> remove(topic) ? new Done() : new NotFound();
+                });
+    }
+
+    private MessageTopicOutcome subscribe(String name, Subscriber subscriber) {
+        MessageTopic topic = find(name);
+        if (topic == null) {
+            if (size() == MessageTopics.MAX_TOPICS) {
+                return new Rejected(
+                        false, "there are %d topics, the most there may be".formatted(size()));
+            }
+            put(new MessageTopic(name, 1, List.of(subscriber)));
+            return new Done();
+        }
+        List<Subscriber> all = new ArrayList<>(topic.subscribers());
+        int index = findSubscriber(all, subscriber.address());
+        if (index >= 0) {
+            all.set(index, subscriber);
+        } else if (all.size() < MessageTopics.MAX_SUBSCRIBERS) {
+            all.add(subscriber);
+        } else {
+            return new Rejected(
+                    false,
+                    "the topic %s has %d subscribers, the most there may be"
+                            .formatted(name, all.size()));
+        }
+        put(new MessageTopic(name, topic.version() + 1, all));
+        return new Done();
+    }
+
+    private MessageTopicOutcome unsubscribe(String name, String address) {
+        MessageTopic topic = find(name);
+        int index = topic == null ? -1 : findSubscriber(topic.subscribers(), address);
+        if (topic == null || index < 0) {
+            return new NotFound();
+        }
+        List<Subscriber> remaining = new ArrayList<>(topic.subscribers());
+        remaining.remove(index);
+        put(new MessageTopic(name, topic.version() + 1, remaining));
+        return new Done();
+    }
+
+    private static int findSubscriber(List<Subscriber> all, String address) {
+        return all.stream().map(Subscriber::address).toList().indexOf(address);
+    }
+
+    @Override
+    protected String nameOf(MessageTopic topic) {
+        return topic.name();
+    }
+
+    @Override
+    protected void write(FieldWriter out, MessageTopic topic) {
+        out.text(topic.name()).number(topic.version()).number(topic.subscribers().size());
+        topic.subscribers().forEach(each -> out.text(each.address()).text(each.remark()));
+    }
+
+    @Override
+    protected MessageTopic read(FieldReader in) {
+        String name = in.text();
+        long version = in.number();
+        List<Subscriber> subscribers = new ArrayList<>();
+        for (int remaining = in.count(2); remaining > 0; remaining--) {
+            subscribers.add(new Subscriber(in.text(), in.text()));
+        }
+        return new MessageTopic(name, version, subscribers);
+    }
+}

@@ -1,0 +1,163 @@
+package io.mainstay.transactions.view;
+
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.TransactionLimits;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// The transactions of one raft group, for its machine and for readers of any thread. Readers see changes after [#publish].
+///
+/// Both share one table: tens of thousands are kept, and each table of that size is far from the processor.
+public final class GlobalTransactionView {
+
+    /// One transaction through its life.
+    private static final class Holder {
+        private GlobalTransaction applied;
+        private volatile @Nullable GlobalTransaction published;
+
+        /// The index of its last entry in `changes`; stale after a publish.
+        private int lastChange;
+
+        Holder(GlobalTransaction applied) {
+            this.applied = applied;
+        }
+    }
+
+    /// @param open those that have not ended, by their numbers
+    private record Table(Map<String, Holder> byGid, Map<Long, Holder> open) {
+        Table() {
+            this(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+        }
+    }
+
+    private record Change(Holder holder, GlobalTransaction to) {}
+
+    private final CopyOnWriteArrayList<Consumer<GlobalTransaction>> listeners =
+            new CopyOnWriteArrayList<>();
+
+    /// Of the apply thread; the one that is shown, but after [#clear].
+    private Table table = new Table();
+
+    private volatile Table published = table;
+
+    /// Of the apply thread.
+    private final List<Change> changes = new ArrayList<>();
+
+    /// `listener` runs on the apply thread after readers see a change.
+    public void onChange(Consumer<GlobalTransaction> listener) {
+        listeners.add(listener);
+    }
+
+    /// Apply thread.
+    ///
+    /// @return what it was before; null: it is new
+    public @Nullable GlobalTransaction put(GlobalTransaction transaction) {
+        Holder holder = table.byGid.get(transaction.gid());
+        GlobalTransaction old = holder == null ? null : holder.applied;
+        if (holder == null) {
+            holder = new Holder(transaction);
+            table.byGid.put(transaction.gid(), holder);
+            if (!transaction.hasEnded()) {
+                table.open.put(transaction.number(), holder);
+            }
+        } else if (transaction.hasEnded()) {
+            table.open.remove(transaction.number());
+        }
+        holder.applied = transaction;
+        Change change = new Change(holder, transaction);
+        if (supersedesLastChange(change)) {
+            changes.set(holder.lastChange, change);
+        } else {
+            holder.lastChange = changes.size();
+            changes.add(change);
+        }
+        return old;
+    }
+
+    /// Keeps only the latest unpublished version of a very large transaction in each status. All
+    /// versions together would take memory quadratic in its branches while the log is replayed.
+    private boolean supersedesLastChange(Change change) {
+        if (change.to.branches().size() <= TransactionLimits.MAX_BRANCHES
+                || change.holder.lastChange >= changes.size()) {
+            return false;
+        }
+        Change last = changes.get(change.holder.lastChange);
+        return last.holder == change.holder && last.to.status() == change.to.status();
+    }
+
+    /// Of one that has ended; readers miss it at once. Apply thread.
+    public void purge(GlobalTransaction transaction) {
+        table.byGid.remove(transaction.gid());
+    }
+
+    /// What is put from now on is all there is. Apply thread.
+    public void clear() {
+        changes.clear();
+        table = new Table();
+    }
+
+    /// As it was put last. Apply thread.
+    public @Nullable GlobalTransaction applied(String gid) {
+        Holder holder = table.byGid.get(gid);
+        return holder == null ? null : holder.applied;
+    }
+
+    /// The same of one that has not ended.
+    public @Nullable GlobalTransaction appliedOpen(long number) {
+        Holder holder = table.open.get(number);
+        return holder == null ? null : holder.applied;
+    }
+
+    /// The same of all that have not ended, in no order.
+    public Stream<GlobalTransaction> appliedOpen() {
+        return table.open.values().stream().map(holder -> holder.applied);
+    }
+
+    /// The same of all.
+    public Stream<GlobalTransaction> applied() {
+        return table.byGid.values().stream().map(holder -> holder.applied);
+    }
+
+    /// Apply thread.
+    public void publish() {
+        for (Change change : changes) {
+            change.holder.published = change.to;
+        }
+        if (published != table) {
+            published = table;
+        }
+        for (Change change : changes) {
+            listeners.forEach(listener -> listener.accept(change.to));
+        }
+        changes.clear();
+    }
+
+    public @Nullable GlobalTransaction find(String gid) {
+        Holder holder = published.byGid.get(gid);
+        return holder == null ? null : holder.published;
+    }
+
+    /// In no order; each as it was at some moment of the call.
+    public Collection<GlobalTransaction> all() {
+        return publishedOf(published.byGid.values()).toList();
+    }
+
+    /// As [#all], of those that have not ended.
+    public Collection<GlobalTransaction> open() {
+        return publishedOf(published.open.values()).filter(each -> !each.hasEnded()).toList();
+    }
+
+    private static Stream<GlobalTransaction> publishedOf(Collection<Holder> holders) {
+        return holders.stream().map(holder -> holder.published).filter(Objects::nonNull);
+    }
+}

@@ -1,0 +1,246 @@
+package io.mainstay.transactions.service;
+
+import static io.mainstay.kernel.group.SimHost.require;
+
+import io.mainstay.common.Check;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.SimHost;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.group.SimWorkload;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.BranchCall;
+import io.mainstay.transactions.api.BranchCaller;
+import io.mainstay.transactions.api.CallResult;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionStatus;
+import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.command.GlobalTransactionCommand;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
+import io.mainstay.transactions.command.GlobalTransactionCommand.AddBranch;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Finish;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Operate;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Prepare;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
+import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
+import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
+import io.mainstay.transactions.command.TransactionCommandCodec;
+
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/// Transactions on the nodes of a simulation: machine, calls and timers of production, with clients who decide this and that about few transactions.
+final class GlobalTransactionWorkload implements SimWorkload {
+
+    private static final long TICK_NANOS = 10_000_000;
+
+    /// Gids of a group at one time; clients meet at them.
+    private static final int CONCURRENT_GIDS = 12;
+
+    /// Commands after which there are others.
+    private static final int COMMANDS_PER_GENERATION = 60;
+
+    private static final TransactionPolicy POLICY =
+            new TransactionPolicy(700, 60, 40, 200, 3_600_000, 0, 0, new TreeMap<>());
+
+    private final SimulatedBranches branches;
+    private final UnaryOperator<BranchCaller> callerWrapper;
+    private final UnaryOperator<RaftGroup> groupWrapper;
+    private final Map<SimHost, Map<Integer, TransactionGroup>> byHost = new IdentityHashMap<>();
+    private final Map<Integer, Integer> commands = new TreeMap<>();
+
+    GlobalTransactionWorkload() {
+        this(new SimulatedBranches(true), callerWrapper -> callerWrapper, groupWrapper -> groupWrapper);
+    }
+
+    /// @param way where a bug may be planted between nodes and services
+    /// @param door the same between transactions and their raft group
+    GlobalTransactionWorkload(
+            SimulatedBranches branches,
+            UnaryOperator<BranchCaller> callerWrapper,
+            UnaryOperator<RaftGroup> groupWrapper) {
+        this.branches = branches;
+        this.callerWrapper = callerWrapper;
+        this.groupWrapper = groupWrapper;
+    }
+
+    @Override
+    public List<StateMachine<?, ?>> machines(SimHost host, int group) {
+        BranchCallerRegistry callers = new BranchCallerRegistry();
+        callers.register("sim", callerWrapper.apply(withWorkflows(host, group, branches.callerFor(host))));
+        TransactionGroup created = new TransactionGroup(callers);
+        created.view().onChange(branches::onApplied);
+        byHost.computeIfAbsent(host, _ -> new TreeMap<>()).put(group, created);
+        return List.of(created.machine());
+    }
+
+    /// The program of a workflow says what came of it when it is asked to go on.
+    private BranchCaller withWorkflows(SimHost host, int group, BranchCaller services) {
+        return new BranchCaller() {
+            @Override
+            public Optional<String> validateTarget(String target) {
+                return services.validateTarget(target);
+            }
+
+            @Override
+            public void call(BranchCall call, Consumer<CallResult> done) {
+                if (call.mode() != TransactionMode.WORKFLOW) {
+                    services.call(call, done);
+                    return;
+                }
+                host.schedule(
+                        TICK_NANOS,
+                        () -> {
+                            Check.present(byHost.get(host), "a host without transactions")
+                                    .get(group)
+                                    .submit(finish(call.gid()), true, _ -> {});
+                            done.accept(CallResult.SUCCESS);
+                        });
+            }
+        };
+    }
+
+    private static GlobalTransactionCommand finish(String gid) {
+        return new Finish(gid, SimulatedBranches.succeeds(gid, "00"), "");
+    }
+
+    @Override
+    public void onNodeStarted(SimHost host) {
+        byHost.getOrDefault(host, Map.of())
+                .forEach(
+                        (group, transactionGroup) -> {
+                            transactionGroup.start(groupWrapper.apply(host.group(group)), host.platform().clock());
+                            transactionGroup.resumeCalls();
+                            host.every(TICK_NANOS, transactionGroup::tick);
+                        });
+    }
+
+    @Override
+    public boolean repeatsCommands() {
+        return true;
+    }
+
+    @Override
+    public Command command(int group, long number, RandomGenerator random) {
+        int generation = commands.merge(group, 1, Integer::sum) / COMMANDS_PER_GENERATION;
+        String gid = "g%d-%d-%d".formatted(group, generation, random.nextInt(CONCURRENT_GIDS));
+        GlobalTransactionCommand change = change(gid, random);
+        return new Command(
+                MachineId.TRANSACTIONS,
+                TransactionCommandCodec.level(change),
+                TransactionCommandCodec.encode(change));
+    }
+
+    private static GlobalTransactionCommand change(String gid, RandomGenerator random) {
+        TransactionMode mode = TransactionMode.values()[Math.floorMod(gid.hashCode(), TransactionMode.values().length)];
+        int kind = random.nextInt(20);
+        if (kind == 0) {
+            OperatorAction[] actions = {OperatorAction.RETRY, OperatorAction.COMPENSATE};
+            return new Operate(
+                    gid, new OperatorRequest(actions[random.nextInt(actions.length)], "", "me", "because"));
+        }
+        if (kind < 3) {
+            return new Abort(gid, "changed my mind");
+        }
+        if (mode == TransactionMode.STATE_MACHINE && kind >= 16) {
+            TransactionStatus[] reports = {TransactionStatus.SUBMITTED, TransactionStatus.ABORTING, TransactionStatus.SUCCEEDED, TransactionStatus.FAILED};
+            return new ReportSaga(gid, reports[kind - 16], "reported");
+        }
+        if ((mode == TransactionMode.STATE_MACHINE && kind < 10) || (mode == TransactionMode.XA && kind < 8)) {
+            TransactionBranch any = branch(random.nextInt(4), List.of());
+            return kind == 3 ? new UpdateBranch(gid, any.id(), "[]") : new AddBranch(gid, any);
+        }
+        if (mode.hasRegisteredBranches() && mode != TransactionMode.STATE_MACHINE && kind < 12) {
+            TransactionBranch any = branch(random.nextInt(4), List.of());
+            return new Register(gid, mode == TransactionMode.WORKFLOW ? executedStep(any) : any);
+        }
+        if (mode != TransactionMode.SAGA && kind < 16) {
+            return new Prepare(draft(gid, mode));
+        }
+        return mode == TransactionMode.WORKFLOW ? finish(gid) : new Submit(draft(gid, mode));
+    }
+
+    /// The same for each gid: whoever sends one again sends the same.
+    private static TransactionDraft draft(String gid, TransactionMode mode) {
+        int hash = gid.hashCode() >>> 4;
+        boolean concurrent = hash % 3 == 0;
+        int count = mode.hasRegisteredBranches() ? 0 : 1 + hash % 4;
+        List<TransactionBranch> all = new ArrayList<>();
+        IntStream.range(0, count)
+                .forEach(
+                        i -> all.add(branch(i, concurrent || i == 0 ? List.of() : List.of(i - 1))));
+        if (mode == TransactionMode.STATE_MACHINE) {
+            BranchLeg engine = BranchLeg.to("sim://engine");
+            all.add(new TransactionBranch(TransactionBranch.ENGINE_ID, "", List.of(), engine, engine));
+        }
+        boolean hasCheck = mode == TransactionMode.MESSAGE || mode == TransactionMode.WORKFLOW;
+        return new TransactionDraft(gid, mode, POLICY, hasCheck ? "sim://ask" : "", "", "", all);
+    }
+
+    /// A step of a workflow.
+    private static TransactionBranch executedStep(TransactionBranch branch) {
+        return branch.withLegs(BranchLeg.to("").ended(BranchLeg.State.SUCCEEDED, 0, ""), BranchLeg.to(""));
+    }
+
+    private static TransactionBranch branch(int number, List<Integer> predecessors) {
+        return new TransactionBranch(
+                "0" + (number + 1), "{}", predecessors, BranchLeg.to("sim://do"), BranchLeg.to("sim://undo"));
+    }
+
+    @Override
+    public boolean isSettled() {
+        int seen = 0;
+        for (Map.Entry<SimHost, Map<Integer, TransactionGroup>> host : byHost.entrySet()) {
+            if (!host.getKey().isAlive()) {
+                continue;
+            }
+            for (TransactionGroup group : host.getValue().values()) {
+                for (GlobalTransaction each : group.view().all()) {
+                    if (!each.hasEnded()) {
+                        return false;
+                    }
+                    seen++;
+                }
+            }
+        }
+        require(seen > 0, "there was no transaction");
+        byHost.forEach(
+                (host, groups) -> {
+                    if (host.isAlive()) {
+                        groups.values()
+                                .forEach(transactionGroup -> transactionGroup.view().all().forEach(branches::requireAtomic));
+                    }
+                });
+        return true;
+    }
+
+    @Override
+    public String describePendingWork() {
+        StringBuilder left = new StringBuilder();
+        byHost.forEach(
+                (host, groups) -> {
+                    if (host.isAlive()) {
+                        groups.values().stream()
+                                .flatMap(transactionGroup -> transactionGroup.view().all().stream())
+                                .filter(each -> !each.hasEnded())
+                                .limit(3)
+                                .forEach(each -> left.append("%n  %s".formatted(each)));
+                    }
+                });
+        return left.toString();
+    }
+}

@@ -1,0 +1,51 @@
+package io.mainstay.head.dtm;
+
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.ServiceInstancesView;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Finds a service that is named by `lb://service/path`: its instances that are up, one after the other. Thread-safe.
+final class BranchLoadBalancer {
+
+    private final ServiceRegistry registry;
+    private final AtomicInteger counter = new AtomicInteger();
+
+    BranchLoadBalancer(ServiceRegistry registry) {
+        this.registry = registry;
+    }
+
+    /// `scheme://host:port` of an instance; empty if none is up.
+    Optional<String> next(String service) {
+        var view = registry.view(InstanceKey.DEFAULT_NAMESPACE);
+        ServiceInstancesView found = view.service(service);
+        // Eureka's clients register in upper case and ask in any.
+        found = found == null ? view.service(service.toUpperCase(Locale.ROOT)) : found;
+        if (found == null) {
+            return Optional.empty();
+        }
+        List<RegisteredInstance> up =
+                found.instances().stream()
+                        .filter(each -> each.status() == ServiceInstanceStatus.UP && each.weight() > 0)
+                        .toList();
+        return up.isEmpty()
+                ? Optional.empty()
+                : Optional.of(address(up.get(Math.floorMod(counter.getAndIncrement(), up.size()))));
+    }
+
+    private static String address(RegisteredInstance instance) {
+        boolean isPlainHttp = instance.port().enabled();
+        String host = instance.ip().isEmpty() ? instance.host() : instance.ip();
+        return "%s://%s:%d"
+                .formatted(
+                        isPlainHttp ? "http" : "https",
+                        host.contains(":") ? "[" + host + "]" : host,
+                        (isPlainHttp ? instance.port() : instance.securePort()).number());
+    }
+}

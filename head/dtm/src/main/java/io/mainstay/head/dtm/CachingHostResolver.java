@@ -1,0 +1,43 @@
+package io.mainstay.head.dtm;
+
+import io.mainstay.platform.Clock;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Addresses of host names, asked for on a thread that may wait, and known for some seconds. Thread-safe.
+final class CachingHostResolver {
+
+    private static final long TTL_NANOS = 5_000_000_000L;
+    private static final int MAX_ENTRIES = 10_000;
+
+    private record CacheEntry(InetAddress address, long expiresNanos) {}
+
+    private final Vertx vertx;
+    private final Clock clock;
+    private final Map<String, CacheEntry> cache = new ConcurrentHashMap<>();
+
+    CachingHostResolver(Vertx vertx, Clock clock) {
+        this.vertx = vertx;
+        this.clock = clock;
+    }
+
+    /// @param host a name, or an address in text; an IPv6 address may stand in brackets
+    Future<InetAddress> resolve(String host) {
+        CacheEntry cached = cache.get(host);
+        if (cached != null && cached.expiresNanos() - clock.nanoTime() > 0) {
+            return Future.succeededFuture(cached.address());
+        }
+        return vertx.executeBlocking(() -> InetAddress.getByName(host), false)
+                .onSuccess(
+                        address -> {
+                            if (cache.size() >= MAX_ENTRIES) {
+                                cache.clear();
+                            }
+                            cache.put(host, new CacheEntry(address, clock.nanoTime() + TTL_NANOS));
+                        });
+    }
+}

@@ -1,0 +1,135 @@
+package io.mainstay.head.dtm;
+
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.Principal;
+import io.mainstay.head.web.Answers;
+import io.mainstay.head.web.AuthGate;
+import io.mainstay.head.web.Bodies;
+import io.mainstay.registry.api.InstanceKey;
+import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.function.Function;
+
+/// From a call of dtm's gRPC service to what is asked: who it is, which method it means, and its message.
+final class DtmGrpcRouter implements Handler<HttpServerRequest> {
+
+    static final String SERVICE = "/dtmgimp.Dtm/";
+
+    /// In front of a message: whether it is compressed, and its length.
+    private static final int PREFIX_BYTES = 5;
+
+    private interface RequestDecoder {
+        byte[] json(ProtobufMessage message) throws InvalidDtmRequestException;
+    }
+
+    private record Method(
+            DtmRoute.Permission permission,
+            DtmTransactionHandler.Operation call,
+            RequestDecoder decoder,
+            Function<Map<String, Object>, Buffer> encoder) {}
+
+    private final Map<String, Method> methods;
+    private final AuthGate gate;
+    private final int maxBytes;
+
+    DtmGrpcRouter(DtmTransactionHandler handler, MessageTopicCalls topics, Authenticator authenticator, int maxBytes) {
+        this.methods =
+                Map.of(
+                        "NewGid",
+                        new Method(
+                                DtmRoute.Permission.USE,
+                                (exchange, _) -> handler.newGid(exchange),
+                                _ -> new byte[0],
+                                DtmGrpcConverter::gid),
+                        "Prepare",
+                        withEmptyResponse(handler::prepare, DtmGrpcConverter::transaction),
+                        "Submit",
+                        withEmptyResponse(handler::submit, DtmGrpcConverter::transaction),
+                        "Abort",
+                        withEmptyResponse(handler::abort, DtmGrpcConverter::transaction),
+                        "PrepareWorkflow",
+                        new Method(
+                                DtmRoute.Permission.USE,
+                                handler::prepareWorkflow,
+                                DtmGrpcConverter::transaction,
+                                DtmGrpcConverter::progress),
+                        "RegisterBranch",
+                        withEmptyResponse(handler::register, DtmGrpcConverter::branch),
+                        "Subscribe",
+                        withEmptyResponse(topics::subscribe, DtmGrpcConverter::topic),
+                        "Unsubscribe",
+                        withEmptyResponse(topics::unsubscribe, DtmGrpcConverter::topic),
+                        "DeleteTopic",
+                        new Method(
+                                DtmRoute.Permission.OPERATE,
+                                topics::delete,
+                                DtmGrpcConverter::topic,
+                                _ -> Buffer.buffer()));
+        this.gate =
+                new AuthGate(
+                        authenticator,
+                        (request, status, message) ->
+                                DtmGrpcExchange.sendError(
+                                        request,
+                                        status == 401
+                                                ? DtmGrpcExchange.UNAUTHENTICATED
+                                                : DtmGrpcExchange.UNAVAILABLE,
+                                        message));
+        this.maxBytes = maxBytes;
+    }
+
+    private static Method withEmptyResponse(DtmTransactionHandler.Operation call, RequestDecoder decoder) {
+        return new Method(DtmRoute.Permission.USE, call, decoder, _ -> Buffer.buffer());
+    }
+
+    @Override
+    public void handle(HttpServerRequest request) {
+        if (request.version() != HttpVersion.HTTP_2) {
+            Answers.refuse(request, 505, "This port speaks gRPC, over HTTP/2 only.");
+            return;
+        }
+        String path = String.valueOf(request.path());
+        Method method =
+                path.startsWith(SERVICE) ? methods.get(path.substring(SERVICE.length())) : null;
+        if (method == null) {
+            DtmGrpcExchange.sendError(request, DtmGrpcExchange.UNIMPLEMENTED, "there is no method " + path);
+        } else {
+            gate.enter(request, principal -> dispatch(request, method, principal));
+        }
+    }
+
+    private void dispatch(HttpServerRequest request, Method method, Principal principal) {
+        if (!method.permission().isGrantedTo(principal.role())
+                || !principal.reaches(InstanceKey.DEFAULT_NAMESPACE)) {
+            DtmGrpcExchange.sendError(
+                    request,
+                    DtmGrpcExchange.PERMISSION_DENIED,
+                    "the user %s may not call %s".formatted(principal.shown(), request.path()));
+            return;
+        }
+        DtmGrpcExchange exchange = new DtmGrpcExchange(request, principal, method.encoder());
+        Bodies.read(
+                request,
+                maxBytes,
+                body -> {
+                    try {
+                        method.call().run(exchange, method.decoder().json(message(body)));
+                    } catch (InvalidDtmRequestException invalid) {
+                        exchange.reject(invalid);
+                    }
+                });
+    }
+
+    private static ProtobufMessage message(byte[] body) throws InvalidDtmRequestException {
+        ByteBuffer in = ByteBuffer.wrap(body);
+        if (in.remaining() < PREFIX_BYTES || in.get() != 0 || in.getInt() != in.remaining()) {
+            throw new InvalidDtmRequestException("one message is taken, uncompressed");
+        }
+        return ProtobufMessage.read(in.slice());
+    }
+}

@@ -1,0 +1,210 @@
+package io.mainstay.head.dtm;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// A JSON object of a client of dtm: fields that are not known mean nothing, since each version of a client has its own; those that are known must be what they
+/// should be.
+record DtmJsonObject(ObjectNode object) {
+
+    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+
+    /// @param what it is, for the sentence
+    static DtmJsonObject parse(String label, byte[] json) throws InvalidDtmRequestException {
+        try {
+            return of(label, MAPPER.readTree(json));
+        } catch (JacksonException notJson) {
+            throw new InvalidDtmRequestException(
+                    "%s is not JSON: %s".formatted(label, notJson.getOriginalMessage()));
+        }
+    }
+
+    /// A text that is an object in JSON; an empty one has no fields.
+    static DtmJsonObject parse(String label, String json) throws InvalidDtmRequestException {
+        return json.isBlank()
+                ? new DtmJsonObject(MAPPER.createObjectNode())
+                : parse(label, json.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static DtmJsonObject of(String label, @Nullable JsonNode node) throws InvalidDtmRequestException {
+        if (node instanceof ObjectNode object) {
+            return new DtmJsonObject(object);
+        }
+        throw new InvalidDtmRequestException(label + " is no JSON object");
+    }
+
+    private @Nullable JsonNode field(String name) {
+        JsonNode value = object.get(name);
+        return value == null || value.isNull() ? null : value;
+    }
+
+    private static InvalidDtmRequestException invalidField(String name, JsonNode value, String allowed) {
+        String shown = value.isValueNode() ? value.toString() : value.getNodeType().toString();
+        return new InvalidDtmRequestException("%s is %s, allowed: %s".formatted(name, shown, allowed));
+    }
+
+    static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static byte[] bytes(String name, String base64) throws InvalidDtmRequestException {
+        try {
+            return Base64.getDecoder().decode(base64);
+        } catch (IllegalArgumentException malformed) {
+            throw new InvalidDtmRequestException("%s is no base64: %s".formatted(name, malformed.getMessage()));
+        }
+    }
+
+    byte[] bytes() {
+        return MAPPER.writeValueAsBytes(object);
+    }
+
+    /// A text or a whole number; `null` if it is neither.
+    @Nullable Object scalar(String name) {
+        JsonNode value = field(name);
+        if (value == null) {
+            return null;
+        }
+        return value.isString()
+                ? value.stringValue()
+                : value.canConvertToLong() ? value.longValue() : null;
+    }
+
+    boolean has(String name) {
+        return field(name) != null;
+    }
+
+    /// Without fields if it is absent.
+    DtmJsonObject fields(String name) throws InvalidDtmRequestException {
+        JsonNode value = field(name);
+        return value == null ? new DtmJsonObject(MAPPER.createObjectNode()) : of(name, value);
+    }
+
+    /// A number that may be negative; 0 if it is none.
+    int code(String name) {
+        JsonNode value = field(name);
+        return value != null && value.canConvertToInt() ? value.intValue() : 0;
+    }
+
+    /// Empty if it is absent.
+    String string(String name) throws InvalidDtmRequestException {
+        JsonNode value = field(name);
+        if (value == null) {
+            return "";
+        }
+        if (!value.isString()) {
+            throw invalidField(name, value, "a text");
+        }
+        return value.stringValue();
+    }
+
+    /// 0 if it is absent.
+    long number(String name, long max) throws InvalidDtmRequestException {
+        JsonNode value = field(name);
+        if (value == null) {
+            return 0;
+        }
+        if (!value.isIntegralNumber()
+                || !value.canConvertToLong()
+                || value.longValue() < 0
+                || value.longValue() > max) {
+            throw invalidField(name, value, "0 to " + max);
+        }
+        return value.longValue();
+    }
+
+    boolean flag(String name) throws InvalidDtmRequestException {
+        JsonNode value = field(name);
+        if (value == null) {
+            return false;
+        }
+        if (!value.isBoolean()) {
+            throw invalidField(name, value, "true or false");
+        }
+        return value.booleanValue();
+    }
+
+    List<String> strings(String name) throws InvalidDtmRequestException {
+        List<String> strings = new ArrayList<>();
+        for (JsonNode each : list(name)) {
+            if (!each.isString()) {
+                throw invalidField(name, each, "a list of texts");
+            }
+            strings.add(each.stringValue());
+        }
+        return strings;
+    }
+
+    List<DtmJsonObject> objects(String name) throws InvalidDtmRequestException {
+        List<DtmJsonObject> objects = new ArrayList<>();
+        for (JsonNode each : list(name)) {
+            objects.add(of("an entry of " + name, each));
+        }
+        return objects;
+    }
+
+    private Iterable<JsonNode> list(String name) throws InvalidDtmRequestException {
+        JsonNode value = field(name);
+        if (value == null) {
+            return List.of();
+        }
+        if (!value.isArray()) {
+            throw invalidField(name, value, "a list");
+        }
+        return value;
+    }
+
+    SortedMap<String, String> stringMap(String name) throws InvalidDtmRequestException {
+        SortedMap<String, String> pairs = new TreeMap<>();
+        JsonNode value = field(name);
+        if (value != null) {
+            DtmJsonObject nested = of(name, value);
+            for (String key : nested.object().propertyNames()) {
+                pairs.put(key, nested.string(key));
+            }
+        }
+        return pairs;
+    }
+
+    /// Numbers by a number, as `{"2": [0, 1]}`.
+    SortedMap<Integer, List<Integer>> orders(String name, int stepCount) throws InvalidDtmRequestException {
+        SortedMap<Integer, List<Integer>> orders = new TreeMap<>();
+        JsonNode value = field(name);
+        if (value == null) {
+            return orders;
+        }
+        DtmJsonObject nested = of(name, value);
+        for (String key : nested.object().propertyNames()) {
+            List<Integer> predecessors = new ArrayList<>();
+            for (JsonNode each : nested.list(key)) {
+                predecessors.add(stepIndex(name, each.asString(), stepCount));
+            }
+            orders.put(stepIndex(name, key, stepCount), predecessors);
+        }
+        return orders;
+    }
+
+    private static int stepIndex(String name, String text, int stepCount) throws InvalidDtmRequestException {
+        try {
+            int index = Integer.parseInt(text);
+            if (index >= 0 && index < stepCount) {
+                return index;
+            }
+        } catch (NumberFormatException notANumber) {
+            // Refused below, like a number out of range.
+        }
+        throw new InvalidDtmRequestException(
+                "%s names the step %s, there are 0 to %d".formatted(name, text, stepCount - 1));
+    }
+}

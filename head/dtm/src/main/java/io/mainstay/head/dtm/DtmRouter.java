@@ -1,0 +1,110 @@
+package io.mainstay.head.dtm;
+
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.Principal;
+import io.mainstay.head.web.AuthGate;
+import io.mainstay.head.web.HostCheck;
+import io.mainstay.head.web.PathParts;
+import io.mainstay.head.web.RouteTable;
+import io.mainstay.head.web.RouteTable.Found;
+import io.mainstay.head.web.WebServerConfig;
+import io.mainstay.registry.api.InstanceKey;
+import io.vertx.core.Handler;
+import io.vertx.core.http.HttpServerRequest;
+
+import java.util.List;
+
+/// From a request to its call, in this order: the name it asks for ([HostCheck]), whether a page of another site sent it, who it is, which call it means, and
+/// whether its sender may do that.
+final class DtmRouter implements Handler<HttpServerRequest> {
+
+    private final RouteTable<DtmRoute> routes;
+    private final AuthGate gate;
+    private final HostCheck hosts;
+    private final WebServerConfig web;
+
+    DtmRouter(
+            List<DtmRoute> routes,
+            Authenticator authenticator,
+            boolean loopback,
+            WebServerConfig web) {
+        this.routes = new RouteTable<>(routes);
+        this.gate = new AuthGate(authenticator, DtmRouter::challenge);
+        this.hosts = HostCheck.of(web.host(), loopback);
+        this.web = web;
+    }
+
+    private static void challenge(HttpServerRequest request, int status, String message) {
+        if (status == 401) {
+            request.response().putHeader("WWW-Authenticate", AuthGate.challenge("dtm"));
+        }
+        DtmHttpExchange.result(request, status, "", message);
+    }
+
+    @Override
+    public void handle(HttpServerRequest request) {
+        String path = request.path();
+        List<String> parts = PathParts.of(path == null ? "" : path);
+        Found<DtmRoute> found = routes.find(request.method(), parts);
+        if (!hosts.passes(request)) {
+            DtmHttpExchange.result(
+                    request,
+                    403,
+                    "",
+                    "this node listens on loopback and is not called what the header Host says; allowed: "
+                            + hosts.allowed());
+        } else if (request.headers().contains("Origin")) {
+            // Clients are services; some calls change something by GET.
+            DtmHttpExchange.result(request, 403, "", "a web page may not call this port");
+        } else if (found == null) {
+            respondNoRoute(request, parts);
+        } else if (found.route().permission() == DtmRoute.Permission.NONE) {
+            dispatch(request, found.route(), Principal.ANONYMOUS);
+        } else {
+            gate.enter(request, principal -> authorize(request, found.route(), principal));
+        }
+    }
+
+    private void authorize(HttpServerRequest request, DtmRoute route, Principal principal) {
+        if (!route.permission().isGrantedTo(principal.role())) {
+            DtmHttpExchange.result(
+                    request,
+                    403,
+                    "",
+                    "the user %s is a %s and may not call %s"
+                            .formatted(principal.shown(), principal.role(), route.path()));
+        } else if (!principal.reaches(InstanceKey.DEFAULT_NAMESPACE)) {
+            DtmHttpExchange.result(
+                    request,
+                    403,
+                    "",
+                    "the user %s is bound to %s, and transactions are in the namespace %s"
+                            .formatted(
+                                    principal.shown(),
+                                    principal.namespaces(),
+                                    InstanceKey.DEFAULT_NAMESPACE));
+        } else {
+            dispatch(request, route, principal);
+        }
+    }
+
+    private void dispatch(HttpServerRequest http, DtmRoute route, Principal principal) {
+        http.routed(route.path());
+        DtmHttpExchange request = new DtmHttpExchange(http, principal, web.limits().bodyBytes());
+        try {
+            route.call().run(request);
+        } catch (InvalidDtmRequestException invalid) {
+            request.reject(invalid);
+        }
+    }
+
+    private void respondNoRoute(HttpServerRequest request, List<String> parts) {
+        String methods = routes.methods(parts);
+        if (methods.isEmpty()) {
+            DtmHttpExchange.result(request, 404, "", "there is no " + request.path());
+        } else {
+            request.response().putHeader("Allow", methods);
+            DtmHttpExchange.result(request, 405, "", request.method() + " is not taken here");
+        }
+    }
+}

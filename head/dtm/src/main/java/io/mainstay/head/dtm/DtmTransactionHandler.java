@@ -1,0 +1,177 @@
+package io.mainstay.head.dtm;
+
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionStatus;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// What clients ask of transactions in each of dtm's protocols; the question is always the JSON of its HTTP API.
+final class DtmTransactionHandler {
+
+    /// Who waits for the end is answered after so long in any case.
+    private static final Duration MAX_WAIT = Duration.ofSeconds(35);
+
+    /// What is asked.
+    interface Operation {
+        void run(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException;
+    }
+
+    private final GlobalTransactionCoordinator transactions;
+    private final QueueBranchAuthorizer authorizer;
+    private final DtmWorkflowHandler workflows;
+
+    DtmTransactionHandler(GlobalTransactionCoordinator transactions, QueueBranchAuthorizer authorizer) {
+        this.transactions = transactions;
+        this.authorizer = authorizer;
+        this.workflows = new DtmWorkflowHandler(transactions);
+    }
+
+    /// By the names that they have in all protocols.
+    Map<String, Operation> operations() {
+        return Map.of(
+                "newGid", (exchange, _) -> newGid(exchange),
+                "prepare", this::prepare,
+                "submit", this::submit,
+                "abort", this::abort,
+                "registerBranch", this::register,
+                "prepareWorkflow", this::prepareWorkflow);
+    }
+
+    void newGid(DtmExchange exchange) {
+        exchange.respond(Map.of("gid", transactions.newGid(), DtmExchange.RESULT, "SUCCESS"));
+    }
+
+    private DtmTransactionRequest read(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
+        return read(exchange, DtmJsonObject.parse("the body", json));
+    }
+
+    private DtmTransactionRequest read(DtmExchange exchange, DtmJsonObject fields) throws InvalidDtmRequestException {
+        DtmTransactionRequest request =
+                DtmTransactionRequest.read(
+                        fields,
+                        transactions.defaultPolicy(),
+                        exchange.principal().name(),
+                        exchange.protocol());
+        authorizer.check(exchange.principal(), request.draft().checkTarget(), request.draft().branches());
+        return request;
+    }
+
+    void prepare(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
+        DtmTransactionRequest request = read(exchange, json);
+        TransactionMode mode = request.draft().mode();
+        if (mode == TransactionMode.SAGA) {
+            throw new InvalidDtmRequestException("a saga is not prepared, only submitted");
+        }
+        if (mode == TransactionMode.MESSAGE && request.draft().checkTarget().isEmpty()) {
+            throw new InvalidDtmRequestException(
+                    "query_prepared is missing: where to ask whether the message is to be sent, if nobody says so");
+        }
+        if (mode == TransactionMode.WORKFLOW) {
+            workflows.prepare(exchange, request.draft());
+            return;
+        }
+        transactions.prepare(
+                request.draft(),
+                exchange.onLoop(outcome -> exchange.onOutcome(outcome, _ -> exchange.succeed())));
+    }
+
+    void prepareWorkflow(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
+        DtmTransactionRequest request = read(exchange, json);
+        if (request.draft().mode() != TransactionMode.WORKFLOW) {
+            throw new InvalidDtmRequestException("trans_type is no workflow");
+        }
+        workflows.prepare(exchange, request.draft());
+    }
+
+    void submit(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
+        DtmJsonObject fields = DtmJsonObject.parse("the body", json);
+        if (DtmNames.mode(fields.string("trans_type")) == TransactionMode.WORKFLOW) {
+            workflows.finish(exchange, fields);
+            return;
+        }
+        DtmTransactionRequest request = read(exchange, fields);
+        transactions.submit(
+                request.draft(),
+                request.options(),
+                exchange.onLoop(outcome -> exchange.onOutcome(outcome, _ -> onSubmitted(exchange, request))));
+    }
+
+    private void onSubmitted(DtmExchange exchange, DtmTransactionRequest request) {
+        if (request.waitsForResult()) {
+            transactions.await(
+                    request.draft().gid(), MAX_WAIT, exchange.onLoop(current -> respondWithResult(exchange, current)));
+        } else {
+            exchange.succeed();
+        }
+    }
+
+    private static void respondWithResult(DtmExchange exchange, Optional<GlobalTransaction> current) {
+        if (current.isEmpty() || current.get().status() == TransactionStatus.SUCCEEDED) {
+            exchange.succeed();
+        } else if (current.get().status() == TransactionStatus.FAILED) {
+            exchange.fail(current.get().reason());
+        } else {
+            exchange.ongoing("it goes on: " + current.get().problem());
+        }
+    }
+
+    void abort(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
+        DtmJsonObject fields = DtmJsonObject.parse("the body", json);
+        String gid = fields.string("gid");
+        boolean waitsForResult = fields.flag("wait_result");
+        transactions.abort(
+                gid,
+                fields.string("rollback_reason"),
+                exchange.onLoop(
+                        outcome ->
+                                exchange.onOutcome(
+                                        outcome,
+                                        _ -> {
+                                            if (waitsForResult) {
+                                                awaitRollback(exchange, gid);
+                                            } else {
+                                                exchange.succeed();
+                                            }
+                                        })));
+    }
+
+    private void awaitRollback(DtmExchange exchange, String gid) {
+        transactions.await(
+                gid,
+                MAX_WAIT,
+                exchange.onLoop(
+                        current -> {
+                            if (current.isEmpty() || current.get().hasEnded()) {
+                                exchange.succeed();
+                            } else {
+                                exchange.ongoing("it goes on: " + current.get().problem());
+                            }
+                        }));
+    }
+
+    void register(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
+        DtmJsonObject fields = DtmJsonObject.parse("the body", json);
+        String type = fields.string("trans_type");
+        TransactionMode mode = DtmNames.mode(type);
+        if (mode == null || !mode.hasRegisteredBranches()) {
+            throw new InvalidDtmRequestException(
+                    "trans_type is '%s'; branches of tcc, xa and workflow are registered"
+                            .formatted(type));
+        }
+        TransactionBranch branch =
+                mode == TransactionMode.WORKFLOW
+                        ? DtmWorkflowHandler.step(fields)
+                        : DtmTransactionRequest.branch(fields, mode, exchange.protocol());
+        authorizer.check(exchange.principal(), "", List.of(branch));
+        transactions.register(
+                fields.string("gid"),
+                branch,
+                exchange.onLoop(outcome -> exchange.onOutcome(outcome, _ -> exchange.succeed())));
+    }
+}

@@ -1,0 +1,105 @@
+package io.mainstay.head.dtm;
+
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.BranchOperation;
+import io.mainstay.transactions.api.TransactionStatus;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Transactions in the JSON of dtm: fields without a value are absent.
+final class DtmTransactionJson {
+
+    private DtmTransactionJson() {}
+
+    static Map<String, Object> transaction(GlobalTransaction transaction) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("id", transaction.number());
+        fields.put("create_time", time(transaction.createdMs()));
+        fields.put("update_time", time(transaction.changedMs()));
+        fields.put("gid", transaction.gid());
+        fields.put("trans_type", DtmNames.of(transaction.mode()));
+        fields.put("status", DtmNames.of(transaction.status()));
+        putIfNotEmpty(fields, "query_prepared", BranchProtocol.toClientAddress(transaction.check().target()));
+        fields.put("protocol", protocol(transaction).dtmName());
+        if (transaction.status() == TransactionStatus.SUCCEEDED) {
+            fields.put("finish_time", time(transaction.changedMs()));
+        }
+        if (transaction.status() == TransactionStatus.FAILED) {
+            fields.put("rollback_time", time(transaction.changedMs()));
+        }
+        putIfNotEmpty(fields, transaction.status() == TransactionStatus.SUCCEEDED ? "result" : "rollback_reason", transaction.reason());
+        putIfNotEmpty(fields, "custom_data", transaction.note());
+        if (transaction.dueMs() != Long.MAX_VALUE) {
+            fields.put("next_cron_time", time(transaction.dueMs()));
+        }
+        fields.put("timeout_to_fail", transaction.policy().timeoutMs() / 1_000);
+        fields.put("request_timeout", transaction.policy().requestMs() / 1_000);
+        fields.put("retry_interval", transaction.policy().retryMs() / 1_000);
+        if (!transaction.policy().headers().isEmpty()) {
+            fields.put("branch_headers", transaction.policy().headers());
+        }
+        return fields;
+    }
+
+    /// That of the first address that says one.
+    private static BranchProtocol protocol(GlobalTransaction transaction) {
+        return Stream.concat(
+                        Stream.of(transaction.check()),
+                        transaction.branches().stream()
+                                .flatMap(each -> Stream.of(each.forward(), each.backward())))
+                .map(leg -> BranchProtocol.ofAddress(leg.target()))
+                .filter(each -> each != BranchProtocol.HTTP)
+                .findFirst()
+                .orElse(BranchProtocol.HTTP);
+    }
+
+    /// Two rows for each branch, but one for that of a message or a workflow.
+    static List<Map<String, Object>> branches(GlobalTransaction transaction) {
+        List<Map<String, Object>> rows = new ArrayList<>();
+        for (TransactionBranch branch : transaction.branches()) {
+            if (transaction.mode() == TransactionMode.WORKFLOW) {
+                rows.add(DtmWorkflowHandler.row(transaction.gid(), branch));
+                continue;
+            }
+            if (transaction.mode() != TransactionMode.MESSAGE) {
+                rows.add(row(transaction, branch, branch.backward(), transaction.mode().backward()));
+            }
+            rows.add(row(transaction, branch, branch.forward(), transaction.mode().forward()));
+        }
+        return rows;
+    }
+
+    private static Map<String, Object> row(GlobalTransaction transaction, TransactionBranch branch, BranchLeg leg, BranchOperation op) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("create_time", time(transaction.createdMs()));
+        fields.put("gid", transaction.gid());
+        putIfNotEmpty(fields, "url", BranchProtocol.toClientAddress(leg.target()));
+        boolean isBase64 = BranchProtocol.ofAddress(branch.forward().target()) == BranchProtocol.GRPC;
+        putIfNotEmpty(fields, "bin_data", isBase64 ? branch.payload() : DtmJsonObject.base64(branch.payload()));
+        fields.put("branch_id", branch.id());
+        fields.put("op", DtmNames.of(op));
+        fields.put("status", DtmNames.of(leg));
+        if (leg.isDone()) {
+            fields.put("finish_time", time(leg.atMs()));
+        }
+        return fields;
+    }
+
+    private static String time(long ms) {
+        return Instant.ofEpochMilli(ms).toString();
+    }
+
+    private static void putIfNotEmpty(Map<String, Object> fields, String name, String value) {
+        if (!value.isEmpty()) {
+            fields.put(name, value);
+        }
+    }
+}

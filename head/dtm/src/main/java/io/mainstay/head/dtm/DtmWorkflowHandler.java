@@ -1,0 +1,101 @@
+package io.mainstay.head.dtm;
+
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Workflows: programs of clients that take the steps themselves. A program tells the result of each, says how it ended, and hears how far it was when it begins again.
+///
+/// A step is a branch that is called `branch-operation`, as `01-action`. Its result is kept in base64.
+final class DtmWorkflowHandler {
+
+    /// The end of the path that begins a workflow, or goes on with it.
+    static final String PREPARE_PATH = "/prepareWorkflow";
+
+    private static final String SUCCEEDED = "succeed";
+    private static final String FAILED = "failed";
+
+    private final GlobalTransactionCoordinator transactions;
+
+    DtmWorkflowHandler(GlobalTransactionCoordinator transactions) {
+        this.transactions = transactions;
+    }
+
+    void prepare(DtmExchange exchange, TransactionDraft draft) throws InvalidDtmRequestException {
+        if (draft.checkTarget().isEmpty()) {
+            throw new InvalidDtmRequestException(
+                    "query_prepared is missing: where to ask the workflow's program to go on");
+        }
+        // It is read when the program is called, too late to tell anybody.
+        DtmJsonObject.parse("custom_data", draft.note()).string("name");
+        transactions.prepare(
+                draft,
+                exchange.onLoop(
+                        outcome ->
+                                exchange.onOutcome(outcome, done -> respondWithProgress(exchange, done.transaction()))));
+    }
+
+    private static void respondWithProgress(DtmExchange exchange, GlobalTransaction workflow) {
+        List<Map<String, Object>> steps = new ArrayList<>();
+        workflow.branches().forEach(step -> steps.add(row(workflow.gid(), step)));
+        Map<String, Object> response = new LinkedHashMap<>();
+        response.put("transaction", DtmTransactionJson.transaction(workflow));
+        response.put("progresses", steps);
+        exchange.respond(response);
+    }
+
+    /// A step, as dtm shows it.
+    static Map<String, Object> row(String gid, TransactionBranch step) {
+        int dash = step.id().lastIndexOf('-');
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("gid", gid);
+        fields.put("bin_data", step.payload());
+        fields.put("branch_id", step.id().substring(0, Math.max(0, dash)));
+        fields.put("op", step.id().substring(dash + 1));
+        fields.put("status", DtmNames.of(step.forward()));
+        return fields;
+    }
+
+    /// @param fields of the question to register a branch
+    static TransactionBranch step(DtmJsonObject fields) throws InvalidDtmRequestException {
+        String status = fields.string("status");
+        boolean failed = status.equals(FAILED);
+        if (!failed && !status.equals(SUCCEEDED)) {
+            throw new InvalidDtmRequestException(
+                    "status is '%s', allowed: succeed, failed".formatted(status));
+        }
+        BranchLeg.State state = failed ? BranchLeg.State.FAILED : BranchLeg.State.SUCCEEDED;
+        return new TransactionBranch(
+                fields.string("branch_id") + "-" + fields.string("op"),
+                fields.has("bin_data")
+                        ? fields.string("bin_data")
+                        : DtmJsonObject.base64(fields.string("data")),
+                List.of(),
+                BranchLeg.to("").ended(state, 0, ""),
+                BranchLeg.to(""));
+    }
+
+    /// @param fields of the question to submit a transaction
+    void finish(DtmExchange exchange, DtmJsonObject fields) throws InvalidDtmRequestException {
+        Map<String, String> extra = new TreeMap<>(fields.stringMap("req_extra"));
+        String status = extra.getOrDefault("status", "");
+        boolean failed = status.equals(FAILED);
+        if (!failed && !status.equals(SUCCEEDED)) {
+            throw new InvalidDtmRequestException(
+                    "req_extra has the status '%s', allowed: succeed, failed".formatted(status));
+        }
+        transactions.finish(
+                fields.string("gid"),
+                !failed,
+                extra.getOrDefault(failed ? "rollback_reason" : "result", ""),
+                exchange.onLoop(outcome -> exchange.onOutcome(outcome, _ -> exchange.succeed())));
+    }
+}

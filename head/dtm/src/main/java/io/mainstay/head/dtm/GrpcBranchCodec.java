@@ -1,0 +1,110 @@
+package io.mainstay.head.dtm;
+
+import io.mainstay.transactions.api.BranchCall;
+import io.mainstay.transactions.api.CallResult;
+import io.mainstay.transactions.api.CallResult.Kind;
+import io.mainstay.transactions.api.TransactionMode;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+
+/// A unary call of gRPC: the transaction in the headers, the payload as the message.
+///
+/// ```
+///  0            1         5
+///  +------------+---------+-----...
+///  | compressed | length  | message
+///  +------------+---------+-----...
+/// ```
+final class GrpcBranchCodec implements BranchCodec {
+
+    private static final int OK = 0;
+    static final int FAILED_PRECONDITION = 9;
+    static final int ABORTED = 10;
+
+    @Override
+    public Buffer encodeRequest(BranchCall call, URI uri, RequestOptions request) throws InvalidDtmRequestException {
+        BranchInvocation invocation = BranchInvocation.of(call);
+        request.setMethod(HttpMethod.POST)
+                .setURI(BranchCodec.path(uri))
+                .putHeader("content-type", "application/grpc")
+                .putHeader("te", "trailers")
+                .putHeader("dtm-gid", call.gid())
+                .putHeader("dtm-trans_type", DtmNames.of(call.mode()))
+                .putHeader("dtm-branch_id", call.branch())
+                .putHeader("dtm-op", invocation.op())
+                .putHeader("dtm-dtm", "");
+        Buffer payload =
+                call.mode() == TransactionMode.WORKFLOW
+                        ? ProtobufMessage.Writer.message().bytes(1, invocation.payload().getBytes()).buffer()
+                        : invocation.payload();
+        return frame(payload);
+    }
+
+    static Buffer frame(Buffer message) {
+        return Buffer.buffer()
+                .appendByte((byte) 0)
+                .appendInt(message.length())
+                .appendBuffer(message);
+    }
+
+    @Override
+    public Future<CallResult> decodeResponse(HttpClientResponse response) {
+        // The message means nothing; how it went stands behind it.
+        response.handler(_ -> {});
+        return response.end()
+                .map(
+                        _ -> {
+                            String status = response.getTrailer("grpc-status");
+                            return status == null
+                                    ? toResult(
+                                            response.statusCode(),
+                                            response.getHeader("grpc-status"),
+                                            response.getHeader("grpc-message"))
+                                    : toResult(
+                                            response.statusCode(),
+                                            status,
+                                            response.getTrailer("grpc-message"));
+                        });
+    }
+
+    /// @param status of gRPC, `null` if there was none
+    /// @param message percent-encoded, `null` if there was none
+    static CallResult toResult(int httpStatus, @Nullable String status, @Nullable String message) {
+        if (status == null) {
+            return CallResult.unknown("answered %d without a status of gRPC".formatted(httpStatus));
+        }
+        String detail = message == null ? "" : percentDecode(message);
+        String problem = "answered with status %s of gRPC %s".formatted(status, detail).strip();
+        int code;
+        try {
+            code = Integer.parseInt(status.strip());
+        } catch (NumberFormatException notANumber) {
+            return CallResult.unknown(problem);
+        }
+        return switch (code) {
+            case OK -> CallResult.SUCCESS;
+            // Old clients of dtm have one code for both.
+            case ABORTED ->
+                    new CallResult(detail.equals("ONGOING") ? Kind.ONGOING : Kind.FAILURE, problem);
+            case FAILED_PRECONDITION -> new CallResult(Kind.ONGOING, problem);
+            default -> CallResult.unknown(problem);
+        };
+    }
+
+    private static String percentDecode(String text) {
+        try {
+            return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException notEncoded) {
+            return text;
+        }
+    }
+}

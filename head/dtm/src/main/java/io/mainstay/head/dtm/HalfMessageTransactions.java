@@ -1,0 +1,108 @@
+package io.mainstay.head.dtm;
+
+import io.mainstay.messaging.api.ComposedMessage;
+import io.mainstay.messaging.api.HalfMessageStore;
+import io.mainstay.messaging.message.FieldTableException;
+import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionOutcome;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Messages that AMQP's clients hold back are transactions of one branch, whose payload is the message: `properties.body`, both in Base64. The id is the gid.
+record HalfMessageTransactions(GlobalTransactionCoordinator transactions) implements HalfMessageStore {
+
+    private static final String BRANCH = "01";
+
+    @Override
+    public void prepare(PreparedMessage held, Consumer<Boolean> done) {
+        ComposedMessage message = held.message();
+        String target =
+                new QueueAddress(held.vhost(), message.exchange(), message.routingKey())
+                        .format(QueueAddress.MESSAGE_SCHEME);
+        String checkTarget =
+                new QueueAddress(held.vhost(), "", held.checkQueue()).format(QueueAddress.SCHEME);
+        transactions.prepare(
+                new TransactionDraft(
+                        held.id(),
+                        TransactionMode.MESSAGE,
+                        transactions.defaultPolicy(),
+                        checkTarget,
+                        "",
+                        held.user(),
+                        List.of(
+                                new TransactionBranch(
+                                        BRANCH,
+                                        payload(message),
+                                        List.of(),
+                                        BranchLeg.to(target),
+                                        BranchLeg.to("")))),
+                outcome -> done.accept(outcome instanceof TransactionOutcome.Done));
+    }
+
+    private static String payload(ComposedMessage message) {
+        ByteBuffer properties = message.decodedProperties().stored();
+        byte[] propertyBytes = new byte[properties.remaining()];
+        properties.get(propertyBytes);
+        Base64.Encoder base64 = Base64.getEncoder().withoutPadding();
+        return base64.encodeToString(propertyBytes) + "." + base64.encodeToString(message.body());
+    }
+
+    /// @return the message of a payload, for that address
+    /// @throws IllegalArgumentException if the payload is none: others than AMQP's clients may have written it
+    static ComposedMessage message(QueueAddress address, String payload) {
+        int dot = payload.indexOf('.');
+        if (dot < 0) {
+            throw new IllegalArgumentException("its payload is no message with properties");
+        }
+        Base64.Decoder base64 = Base64.getDecoder();
+        try {
+            MessageProperties properties =
+                    MessageProperties.ofStored(
+                            ByteBuffer.wrap(base64.decode(payload.substring(0, dot))));
+            return new ComposedMessage(
+                    address.exchange(),
+                    address.routingKey(),
+                    properties,
+                    base64.decode(payload.substring(dot + 1)),
+                    ttlMs(properties.expiration()),
+                    null);
+        } catch (FieldTableException malformed) {
+            throw new IllegalArgumentException(
+                    "its payload is no message with properties: " + malformed.getMessage(), malformed);
+        }
+    }
+
+    private static long ttlMs(@Nullable String expiration) {
+        return expiration != null && expiration.matches("\\d{1,10}")
+                ? Math.min(Long.parseLong(expiration), ComposedMessage.MAX_TTL_MS)
+                : -1;
+    }
+
+    @Override
+    public void resolve(String id, boolean send, Consumer<Boolean> done) {
+        Consumer<TransactionOutcome> decided =
+                outcome -> done.accept(outcome instanceof TransactionOutcome.Done);
+        if (!send) {
+            transactions.abort(id, "its publisher rolled it back", decided);
+            return;
+        }
+        // Who submits what is not there would make it anew, without a message.
+        if (transactions.find(id).isEmpty()) {
+            done.accept(false);
+            return;
+        }
+        transactions.submit(
+                new TransactionDraft(id, TransactionMode.MESSAGE, transactions.defaultPolicy(), "", "", "", List.of()),
+                decided);
+    }
+}

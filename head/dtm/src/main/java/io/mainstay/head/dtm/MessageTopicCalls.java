@@ -1,0 +1,166 @@
+package io.mainstay.head.dtm;
+
+import static io.vertx.core.http.HttpMethod.DELETE;
+import static io.vertx.core.http.HttpMethod.GET;
+
+import io.mainstay.head.dtm.DtmRoute.Permission;
+import io.mainstay.head.web.PathParts;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.MessageTopic;
+import io.mainstay.transactions.api.MessageTopics;
+import io.mainstay.transactions.api.MessageTopicOutcome;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// The calls about topics of messages. dtm keeps them in a table of keys and values, which it shows as such: the category `topics`, and the subscribers as JSON in a text.
+final class MessageTopicCalls {
+
+    private static final String CATEGORY = "topics";
+    private static final int MAX_LIMIT = 1_000;
+
+    private final MessageTopics topics;
+    private final QueueBranchAuthorizer authorizer;
+
+    MessageTopicCalls(MessageTopics topics, QueueBranchAuthorizer authorizer) {
+        this.topics = topics;
+        this.authorizer = authorizer;
+    }
+
+    List<DtmRoute> routes() {
+        return List.of(
+                new DtmRoute(GET, "/api/dtmsvr/subscribe", Permission.USE, this::subscribe),
+                new DtmRoute(GET, "/api/dtmsvr/unsubscribe", Permission.USE, this::unsubscribe),
+                new DtmRoute(DELETE, "/api/dtmsvr/topic/{name}", Permission.OPERATE, this::delete),
+                new DtmRoute(GET, "/api/dtmsvr/queryKV", Permission.READ, this::query),
+                new DtmRoute(GET, "/api/dtmsvr/scanKV", Permission.READ, this::scan));
+    }
+
+    private void subscribe(DtmHttpExchange request) throws InvalidDtmRequestException {
+        subscribe(request, request.query("topic"), request.query("url"), request.query("remark"));
+    }
+
+    private void unsubscribe(DtmHttpExchange request) throws InvalidDtmRequestException {
+        unsubscribe(request, request.query("topic"), request.query("url"));
+    }
+
+    private void delete(DtmHttpExchange request) {
+        String path = request.http().path();
+        topics.delete(PathParts.of(path == null ? "" : path).getLast(), responder(request));
+    }
+
+    /// What gRPC's clients send, with the fields that [GrpcMessages#topic] names.
+    void subscribe(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
+        DtmJsonObject fields = DtmJsonObject.parse("the message", json);
+        subscribe(exchange, fields.string("topic"), fields.string("url"), fields.string("remark"));
+    }
+
+    void unsubscribe(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
+        DtmJsonObject fields = DtmJsonObject.parse("the message", json);
+        unsubscribe(exchange, fields.string("topic"), fields.string("url"));
+    }
+
+    void delete(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
+        topics.delete(
+                required("topic", DtmJsonObject.parse("the message", json).string("topic")), responder(exchange));
+    }
+
+    /// Whoever publishes to the topic later need not have the subscriber's rights.
+    private void subscribe(DtmExchange exchange, String topic, String url, String remark)
+            throws InvalidDtmRequestException {
+        String address = address(url);
+        authorizer.check(
+                exchange.principal(),
+                "",
+                List.of(new TransactionBranch("01", "", List.of(), BranchLeg.to(address), BranchLeg.to(""))));
+        topics.subscribe(required("topic", topic), address, remark, responder(exchange));
+    }
+
+    private void unsubscribe(DtmExchange exchange, String topic, String url) throws InvalidDtmRequestException {
+        topics.unsubscribe(required("topic", topic), address(url), responder(exchange));
+    }
+
+    private static String required(String name, String value) throws InvalidDtmRequestException {
+        if (value.isEmpty()) {
+            throw new InvalidDtmRequestException("%s is missing".formatted(name));
+        }
+        return value;
+    }
+
+    /// What names no protocol is spoken to by gRPC, whichever way it came here.
+    private static String address(String url) throws InvalidDtmRequestException {
+        return BranchProtocol.GRPC.toStoredAddress(required("url", url));
+    }
+
+    private static String toClientAddress(String address) {
+        return BranchProtocol.ofAddress(address) == BranchProtocol.GRPC ? BranchProtocol.toClientAddress(address) : address;
+    }
+
+    private static Consumer<MessageTopicOutcome> responder(DtmExchange exchange) {
+        return exchange.onLoop(
+                outcome -> {
+                    switch (outcome) {
+                        case MessageTopicOutcome.Done() -> exchange.succeed();
+                        case MessageTopicOutcome.NotFound() ->
+                                exchange.fail("there is no such topic or subscriber");
+                        case MessageTopicOutcome.Rejected(boolean retryable, String message) ->
+                                exchange.respondWithError(retryable ? 503 : 400, "", message);
+                        case MessageTopicOutcome.Unknown(String message) ->
+                                exchange.respondWithError(
+                                        503,
+                                        "",
+                                        "it may or may not have happened, send it again: " + message);
+                    }
+                });
+    }
+
+    private void query(DtmHttpExchange request) throws InvalidDtmRequestException {
+        String key = request.query("key");
+        request.respond(
+                Map.of(
+                        "kv",
+                        topicsInCategory(request).stream()
+                                .filter(topic -> key.isEmpty() || topic.name().equals(key))
+                                .map(MessageTopicCalls::row)
+                                .toList()));
+    }
+
+    private void scan(DtmHttpExchange request) throws InvalidDtmRequestException {
+        String after = request.query("position");
+        int limit = (int) request.number("limit", 100, MAX_LIMIT);
+        List<MessageTopic> page =
+                topicsInCategory(request).stream()
+                        .filter(topic -> topic.name().compareTo(after) > 0)
+                        .limit(limit)
+                        .toList();
+        Map<String, Object> response = new LinkedHashMap<>();
+        response.put("kv", page.stream().map(MessageTopicCalls::row).toList());
+        response.put(
+                "next_position",
+                page.isEmpty() || page.size() < limit ? "" : page.getLast().name());
+        request.respond(response);
+    }
+
+    private List<MessageTopic> topicsInCategory(DtmHttpExchange request) throws InvalidDtmRequestException {
+        String category = request.query("cat");
+        return category.isEmpty() || category.equals(CATEGORY) ? topics.all() : List.of();
+    }
+
+    private static Map<String, Object> row(MessageTopic topic) {
+        List<Map<String, String>> subscribers =
+                topic.subscribers().stream()
+                        .map(each -> Map.of("url", toClientAddress(each.address()), "remark", each.remark()))
+                        .toList();
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("cat", CATEGORY);
+        fields.put("k", topic.name());
+        fields.put("v", JsonMapper.shared().writeValueAsString(subscribers));
+        fields.put("version", topic.version());
+        return fields;
+    }
+}

@@ -1,0 +1,145 @@
+package io.mainstay.head.dtm;
+
+import io.vertx.core.buffer.Buffer;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The fields of a message of Protocol Buffers by their numbers; those that nobody asks for mean nothing.
+///
+/// ```
+/// number × 8 + kind | value       kind 0: a number in groups of 7 bits, 2: bytes behind their length, 1 and 5: 8 and 4 bytes
+/// ```
+final class ProtobufMessage {
+
+    private static final int WIRE_VARINT = 0;
+    private static final int WIRE_FIXED64 = 1;
+    private static final int WIRE_BYTES = 2;
+    private static final int WIRE_FIXED32 = 5;
+
+    private final Map<Integer, List<ByteBuffer>> bytes = new TreeMap<>();
+    private final Map<Integer, Long> numbers = new TreeMap<>();
+
+    private ProtobufMessage() {}
+
+    /// @throws BadTransException if it is no message
+    static ProtobufMessage read(ByteBuffer in) throws InvalidDtmRequestException {
+        ProtobufMessage fields = new ProtobufMessage();
+        try {
+            while (in.hasRemaining()) {
+                long key = varint(in);
+                int field = (int) (key >>> 3);
+                switch ((int) (key & 7)) {
+                    case WIRE_VARINT -> fields.numbers.put(field, varint(in));
+                    case WIRE_BYTES -> {
+                        long length = varint(in);
+                        if (length < 0 || length > in.remaining()) {
+                            throw new InvalidDtmRequestException("the message ends early");
+                        }
+                        fields.bytes
+                                .computeIfAbsent(field, _ -> new ArrayList<>())
+                                .add(in.slice(in.position(), (int) length));
+                        in.position(in.position() + (int) length);
+                    }
+                    case WIRE_FIXED64 -> in.getLong();
+                    case WIRE_FIXED32 -> in.getInt();
+                    default -> throw new InvalidDtmRequestException("the message cannot be read");
+                }
+            }
+        } catch (BufferUnderflowException truncated) {
+            throw new InvalidDtmRequestException("the message ends early");
+        }
+        return fields;
+    }
+
+    private static long varint(ByteBuffer in) throws InvalidDtmRequestException {
+        long value = 0;
+        for (int shift = 0; shift < Long.SIZE; shift += 7) {
+            byte next = in.get();
+            value |= (long) (next & 0x7F) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+        throw new InvalidDtmRequestException("the message cannot be read");
+    }
+
+    /// 0 if it is absent.
+    long number(int field) {
+        return numbers.getOrDefault(field, 0L);
+    }
+
+    /// Empty if it is absent.
+    String string(int field) {
+        List<ByteBuffer> all = bytes.getOrDefault(field, List.of());
+        return all.isEmpty() ? "" : new String(array(all.getLast()), StandardCharsets.UTF_8);
+    }
+
+    /// Empty if it is absent.
+    ProtobufMessage message(int field) throws InvalidDtmRequestException {
+        List<ByteBuffer> all = bytes.getOrDefault(field, List.of());
+        return all.isEmpty() ? new ProtobufMessage() : read(all.getLast().duplicate());
+    }
+
+    List<byte[]> repeatedBytes(int field) {
+        return bytes.getOrDefault(field, List.of()).stream().map(ProtobufMessage::array).toList();
+    }
+
+    Map<String, String> stringMap(int field) throws InvalidDtmRequestException {
+        Map<String, String> pairs = new LinkedHashMap<>();
+        for (ByteBuffer each : bytes.getOrDefault(field, List.of())) {
+            ProtobufMessage pair = read(each.duplicate());
+            pairs.put(pair.string(1), pair.string(2));
+        }
+        return pairs;
+    }
+
+    private static byte[] array(ByteBuffer buffer) {
+        byte[] array = new byte[buffer.remaining()];
+        buffer.duplicate().get(array);
+        return array;
+    }
+
+    /// Writes a message. Fields that are empty are left out, which means the same.
+    static final class Writer {
+        private final Buffer out = Buffer.buffer();
+
+        private Writer() {}
+
+        static Writer message() {
+            return new Writer();
+        }
+
+        Writer bytes(int field, byte[] value) {
+            if (value.length > 0) {
+                varint(((long) field << 3) | WIRE_BYTES);
+                varint(value.length);
+                out.appendBytes(value);
+            }
+            return this;
+        }
+
+        Writer string(int field, String value) {
+            return bytes(field, value.getBytes(StandardCharsets.UTF_8));
+        }
+
+        private void varint(long value) {
+            long remaining = value;
+            while (remaining > 0x7F) {
+                out.appendByte((byte) ((remaining & 0x7F) | 0x80));
+                remaining >>>= 7;
+            }
+            out.appendByte((byte) remaining);
+        }
+
+        Buffer buffer() {
+            return out;
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.mainstay.head.dtm;
+
+import io.mainstay.access.api.Role;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.Principal;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.api.TopologyView.Operation;
+import io.mainstay.transactions.api.TransactionBranch;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Whether somebody who begins a transaction may publish where its branches are, by the permissions that AMQP's clients have.
+///
+/// @param topology the present one
+record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topology) {
+
+    /// RabbitMQ's name of the default exchange where permissions look at it.
+    private static final String DEFAULT_EXCHANGE = "amq.default";
+
+    /// @throws BadTransException if not
+    void check(Principal principal, String checkTarget, List<TransactionBranch> branches) throws InvalidDtmRequestException {
+        check(principal, checkTarget);
+        for (TransactionBranch branch : branches) {
+            check(principal, branch.forward().target());
+            check(principal, branch.backward().target());
+        }
+    }
+
+    private void check(Principal principal, String target) throws InvalidDtmRequestException {
+        if (!QueueAddress.isQueueAddress(target) || !users.required()) {
+            return;
+        }
+        QueueAddress address;
+        try {
+            address = QueueAddress.parse(target);
+        } catch (IllegalArgumentException invalid) {
+            throw new InvalidDtmRequestException(String.valueOf(invalid.getMessage()));
+        }
+        TopologyView view = topology.get();
+        boolean isUnrestricted =
+                principal.role() == Role.ADMIN && view.permission(principal.name(), address.vhost()) == null;
+        String exchange = address.exchange().isEmpty() ? DEFAULT_EXCHANGE : address.exchange();
+        if (!isUnrestricted && !view.isPermitted(principal.name(), address.vhost(), Operation.WRITE, exchange)) {
+            throw new InvalidDtmRequestException(
+                    "the user %s may not publish to exchange '%s' in virtual host '%s'"
+                            .formatted(principal.shown(), exchange, address.vhost()));
+        }
+    }
+}

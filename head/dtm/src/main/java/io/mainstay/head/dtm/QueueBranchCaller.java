@@ -1,0 +1,229 @@
+package io.mainstay.head.dtm;
+
+import io.mainstay.messaging.api.ComposedMessage;
+import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.message.MessageProperties.Property;
+import io.mainstay.transactions.api.BranchCall;
+import io.mainstay.transactions.api.BranchCaller;
+import io.mainstay.transactions.api.CallResult;
+import io.mainstay.transactions.api.CallResult.Kind;
+import io.mainstay.transactions.api.BranchOperation;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/// Branches that are messages: they are done when their queues have them. A sender that is asked what became of its local transaction finds the question in its queue, too, and answers as
+/// to any call over queues: to the queue in `reply_to`, with the same `correlation_id`, and `commit` or `rollback` as the body.
+///
+/// A message may come twice, with the same message id.
+final class QueueBranchCaller implements BranchCaller, AutoCloseable {
+
+    private static final int PERSISTENT = 2;
+    private static final int TRANSIENT = 1;
+
+    private final Messaging messaging;
+    private final Context loop;
+    private final Vertx vertx;
+
+    // On the loop.
+
+    private @Nullable QueueSession session;
+    private final Map<String, CheckReplyQueue> replyQueues = new HashMap<>();
+    private final Map<Long, Consumer<PublishOutcome>> unconfirmed = new HashMap<>();
+    private long sequence;
+    private long lastCorrelationId;
+
+    QueueBranchCaller(Vertx vertx, Messaging messaging) {
+        this.vertx = vertx;
+        this.messaging = messaging;
+        this.loop = vertx.getOrCreateContext();
+    }
+
+    @Override
+    public Optional<String> validateTarget(String target) {
+        try {
+            QueueAddress.parse(target);
+            return Optional.empty();
+        } catch (IllegalArgumentException invalid) {
+            return Optional.of(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    @Override
+    public void call(BranchCall call, Consumer<CallResult> done) {
+        loop.runOnContext(
+                _ -> {
+                    QueueAddress address = QueueAddress.parse(call.target());
+                    if (call.op() == BranchOperation.CHECK) {
+                        sendCheck(call, done);
+                    } else if (call.target().startsWith(QueueAddress.MESSAGE_SCHEME)) {
+                        publishEncoded(address, call.payload(), done);
+                    } else {
+                        publish(
+                                call,
+                                properties(call, call.branch() + "-" + DtmNames.of(call.op()))
+                                        .withDeliveryMode(PERSISTENT),
+                                call.payload(),
+                                -1,
+                                done);
+                    }
+                });
+    }
+
+    private void publishEncoded(QueueAddress address, String payload, Consumer<CallResult> done) {
+        ComposedMessage message;
+        try {
+            message = HalfMessageTransactions.message(address, payload);
+        } catch (IllegalArgumentException invalid) {
+            done.accept(CallResult.unknown(String.valueOf(invalid.getMessage())));
+            return;
+        }
+        publish(address, message, done);
+    }
+
+    private static MessageProperties properties(BranchCall call, String id) {
+        FieldTable headers = FieldTable.EMPTY;
+        for (Map.Entry<String, String> header : call.headers().entrySet()) {
+            headers = headers.with(header.getKey(), header.getValue());
+        }
+        return MessageProperties.NONE
+                .withText(Property.CONTENT_TYPE, "application/json")
+                .withText(
+                        Property.MESSAGE_ID,
+                        // A gid may be longer than what a message id takes.
+                        UUID.nameUUIDFromBytes(
+                                        (call.gid() + " " + id).getBytes(StandardCharsets.UTF_8))
+                                .toString())
+                .withHeaders(headers.with("gid", call.gid()).with("op", DtmNames.of(call.op())));
+    }
+
+    private QueueSession session() {
+        QueueSession current = session;
+        if (current == null) {
+            current =
+                    messaging.openSession(
+                            task -> loop.runOnContext(_ -> task.run()),
+                            "transactions of this node");
+            session = current;
+        }
+        return current;
+    }
+
+    private void publish(
+            BranchCall call,
+            MessageProperties properties,
+            String body,
+            long ttlMs,
+            Consumer<CallResult> done) {
+        QueueAddress address = QueueAddress.parse(call.target());
+        publish(
+                address,
+                new ComposedMessage(
+                        address.exchange(),
+                        address.routingKey(),
+                        properties,
+                        body.getBytes(StandardCharsets.UTF_8),
+                        ttlMs,
+                        null),
+                done);
+    }
+
+    private void publish(QueueAddress address, ComposedMessage message, Consumer<CallResult> done) {
+        VhostView vhost = messaging.topology().view().vhost(address.vhost());
+        ExchangeView exchange = vhost == null ? null : vhost.exchange(address.exchange());
+        if (vhost == null || exchange == null || exchange.internal()) {
+            done.accept(CallResult.unknown("there is no " + address.describe()));
+            return;
+        }
+        Set<QueueView> targets = new LinkedHashSet<>();
+        vhost.route(exchange, address.routingKey(), message, targets);
+        if (targets.isEmpty()) {
+            done.accept(CallResult.unknown("no queue is bound to " + address.describe()));
+            return;
+        }
+        long number = ++sequence;
+        unconfirmed.put(
+                number,
+                outcome ->
+                        done.accept(
+                                outcome == PublishOutcome.CONFIRMED
+                                        ? new CallResult(Kind.SUCCESS, "")
+                                        : CallResult.unknown(
+                                                outcome == PublishOutcome.REJECTED
+                                                        ? "a queue is full and refuses"
+                                                        : "it is not known whether the queue has it")));
+        session().publish(message, new ArrayList<>(targets), this::onPublished, number);
+        session().flush();
+    }
+
+    private void onPublished(long number, PublishOutcome outcome) {
+        Consumer<PublishOutcome> callback = unconfirmed.remove(number);
+        if (callback != null) {
+            callback.accept(outcome);
+        }
+    }
+
+    /// No answer in time is silence, and the question comes again.
+    private void sendCheck(BranchCall call, Consumer<CallResult> done) {
+        String vhost = QueueAddress.parse(call.target()).vhost();
+        CheckReplyQueue replyQueue =
+                replyQueues.computeIfAbsent(
+                        vhost, name -> new CheckReplyQueue(messaging, session(), name, loop));
+        String id = Long.toString(++lastCorrelationId);
+        long timer =
+                vertx.setTimer(
+                        call.requestMs(),
+                        _ -> replyQueue.complete(id, CallResult.unknown("its sender does not answer")));
+        replyQueue.expect(
+                id,
+                result -> {
+                    vertx.cancelTimer(timer);
+                    done.accept(result);
+                },
+                queue ->
+                        publish(
+                                call,
+                                properties(call, "check-" + call.attempt())
+                                        .withText(Property.REPLY_TO, queue)
+                                        .withText(Property.CORRELATION_ID, id)
+                                        .withDeliveryMode(TRANSIENT),
+                                JsonMapper.shared().writeValueAsString(Map.of("gid", call.gid())),
+                                call.requestMs(),
+                                result -> {
+                                    if (result.kind() != Kind.SUCCESS) {
+                                        replyQueue.complete(id, result);
+                                    }
+                                }));
+    }
+
+    @Override
+    public void close() {
+        loop.runOnContext(
+                _ -> {
+                    QueueSession open = session;
+                    if (open != null) {
+                        open.close();
+                    }
+                });
+    }
+}

@@ -1,0 +1,122 @@
+package io.mainstay.head.dtm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.head.base.Principal;
+import io.mainstay.transactions.api.BranchCall;
+import io.mainstay.transactions.api.CallResult;
+import io.mainstay.transactions.api.CallResult.Kind;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.BranchOperation;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.RequestOptions;
+
+import org.junit.jupiter.api.Test;
+
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The two ends of gRPC over HTTP/2: a branch that is asked, and a client that is answered.
+class DtmGrpcTest {
+
+    private static final BranchCall CALL =
+            new BranchCall(
+                    "g",
+                    1,
+                    TransactionMode.SAGA,
+                    "01",
+                    BranchOperation.ACTION,
+                    "grpc://127.0.0.1/shop.Stock/Take",
+                    DtmJsonObject.base64("7 apples"),
+                    new TreeMap<>(),
+                    1,
+                    1,
+                    1_000);
+
+    private static CallResult callBranch(Vertx vertx, int port) throws Exception {
+        GrpcBranchCodec speech = new GrpcBranchCodec();
+        RequestOptions options = new RequestOptions().setHost("127.0.0.1").setPort(port);
+        Buffer body = speech.encodeRequest(CALL, URI.create("http://127.0.0.1/shop.Stock/Take"), options);
+        HttpClient client =
+                vertx.createHttpClient(
+                        new HttpClientOptions()
+                                .setProtocolVersion(HttpVersion.HTTP_2)
+                                .setHttp2ClearTextUpgrade(false));
+        return client.request(options)
+                .compose(request -> request.send(body))
+                .compose(speech::decodeResponse)
+                .toCompletionStage()
+                .toCompletableFuture()
+                .get();
+    }
+
+    @Test
+    void responseStatusSurvivesARoundTrip() throws Exception {
+        Vertx vertx = Vertx.vertx();
+        try {
+            HttpServer server =
+                    vertx.createHttpServer()
+                            .requestHandler(
+                                    request -> {
+                                        DtmGrpcExchange caller =
+                                                new DtmGrpcExchange(
+                                                        request,
+                                                        Principal.ANONYMOUS,
+                                                        DtmGrpcConverter::gid);
+                                        request.body()
+                                                .onSuccess(
+                                                        body -> {
+                                                            if (body.toString().contains("7 app")) {
+                                                                caller.respond(Map.of("gid", "x"));
+                                                            }
+                                                        });
+                                    })
+                            .listen(0, "127.0.0.1")
+                            .toCompletionStage()
+                            .toCompletableFuture()
+                            .get();
+            assertThat(callBranch(vertx, server.actualPort())).isEqualTo(CallResult.SUCCESS);
+
+            HttpServer refusing =
+                    vertx.createHttpServer()
+                            .requestHandler(
+                                    request ->
+                                            DtmGrpcExchange.sendError(
+                                                    request,
+                                                    GrpcBranchCodec.ABORTED,
+                                                    "keine Äpfel, 100 %"))
+                            .listen(0, "127.0.0.1")
+                            .toCompletionStage()
+                            .toCompletableFuture()
+                            .get();
+            CallResult refused = callBranch(vertx, refusing.actualPort());
+            assertThat(refused.kind()).isEqualTo(Kind.FAILURE);
+            assertThat(refused.problem()).contains("keine Äpfel, 100 %");
+        } finally {
+            vertx.close().toCompletionStage().toCompletableFuture().get();
+        }
+    }
+
+    @Test
+    void protobufFieldsAreReadByNumber() throws Exception {
+        Buffer pair = ProtobufMessage.Writer.message().string(1, "status").string(2, "succeed").buffer();
+        Buffer message =
+                ProtobufMessage.Writer.message()
+                        .string(1, "g")
+                        .bytes(5, pair.getBytes())
+                        .string(200, "x".repeat(300))
+                        .buffer();
+        ProtobufMessage read = ProtobufMessage.read(ByteBuffer.wrap(message.getBytes()));
+        assertThat(read.string(1)).isEqualTo("g");
+        assertThat(read.stringMap(5)).isEqualTo(Map.of("status", "succeed"));
+        assertThat(read.string(200)).hasSize(300);
+        assertThat(read.string(7)).isEmpty();
+    }
+}

@@ -1,0 +1,47 @@
+package io.mainstay.head.seata;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Rows as clients name them, `table:key,key;table:key`, one by one: `table:key`.
+final class LockKeyParser {
+
+    static final int MAX_ROWS = 250_000;
+
+    /// Of all names together. Each name repeats its table, so the request's size is no bound.
+    private static final int MAX_TOTAL_CHARS = 16 << 20;
+
+    /// Of one name, which must fit into a log entry.
+    private static final int MAX_NAME_CHARS = 250_000;
+
+    private static final Pattern TABLE = Pattern.compile("[^;]+");
+    private static final Pattern KEY = Pattern.compile("[^,]+");
+
+    private LockKeyParser() {}
+
+    /// @throws IllegalArgumentException if a limit is exceeded
+    static List<String> parse(String text) {
+        List<String> rows = new ArrayList<>();
+        long chars = 0;
+        for (Matcher tables = TABLE.matcher(text); tables.find(); ) {
+            String table = tables.group();
+            int colon = table.indexOf(':');
+            Matcher keys = KEY.matcher(table).region(colon + 1, table.length());
+            while (colon > 0 && keys.find()) {
+                String row = table.substring(0, colon + 1) + keys.group();
+                chars += row.length();
+                if (rows.size() == MAX_ROWS
+                        || chars > MAX_TOTAL_CHARS
+                        || row.length() > MAX_NAME_CHARS) {
+                    throw new IllegalArgumentException(
+                            "too many rows for one local transaction: at most %d, with names of %d characters each and %d in all"
+                                    .formatted(MAX_ROWS, MAX_NAME_CHARS, MAX_TOTAL_CHARS));
+                }
+                rows.add(row);
+            }
+        }
+        return rows;
+    }
+}

@@ -1,0 +1,146 @@
+package io.mainstay.head.seata;
+
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.BranchCall;
+import io.mainstay.transactions.api.BranchCaller;
+import io.mainstay.transactions.api.CallResult;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.BranchOperation;
+import io.mainstay.transactions.api.TransactionKind;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Sends branch commits and rollbacks to an application that has registered the branch's resource.
+record SeataBranchCaller(
+        GlobalTransactionCoordinator transactions,
+        SeataResourceRegistry resources,
+        SagaRecovery sagas,
+        UnknownXaBranchTracker unknown)
+        implements BranchCaller {
+
+    /// The stored payload of an XA branch that its application rolled back, or that was read-only.
+    /// XA branches have no payload otherwise.
+    static final String ENDED_IN_PHASE_ONE = "ended in phase one";
+
+    /// The default of Seata's `server.xaerNotaRetryTimeout`.
+    private static final long UNKNOWN_XA_BRANCH_WAIT_MS = 60_000;
+
+    /// Seven seconds after the first one.
+    private static final int UNREPORTED_ROLLBACK_ATTEMPTS = 8;
+
+    @Override
+    public Optional<String> validateTarget(String target) {
+        try {
+            if (!target.equals(TransactionKind.SEATA)) {
+                SeataBranchTarget.of(target);
+            }
+            return Optional.empty();
+        } catch (IllegalArgumentException invalid) {
+            return Optional.of(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    @Override
+    public void call(BranchCall call, Consumer<CallResult> done) {
+        SeataBranchTarget target = SeataBranchTarget.of(call.target());
+        boolean isEngine = call.branch().equals(TransactionBranch.ENGINE_ID);
+        if (isEngine && sagas.hasNothingToCompensate(call)) {
+            done.accept(CallResult.SUCCESS);
+            return;
+        }
+        List<SeataConnection> found = resources.find(target);
+        if (target.type() == SeataBranchType.XA && call.payload().equals(ENDED_IN_PHASE_ONE)) {
+            // Never committed, because it was reported as failed. One rollback covers a prepare
+            // whose response was lost; usually the database knows no such branch.
+            if (found.isEmpty()) {
+                done.accept(CallResult.SUCCESS);
+            } else {
+                byte[] rollback = request(BranchOperation.ROLLBACK, call, target, "");
+                found.getFirst().sendBranchRequest(rollback, call, _ -> done.accept(CallResult.SUCCESS));
+            }
+            return;
+        }
+        if (found.isEmpty()) {
+            done.accept(
+                    CallResult.unknown(
+                            target.isRemoteAction()
+                                    ? "no application is connected that has " + target.resource()
+                                    : "no instance of the application %s is connected that has %s"
+                                            .formatted(target.application(), target.resource())));
+            return;
+        }
+        String data = isEngine ? sagas.applicationData(call) : call.payload();
+        send(
+                found,
+                request(call.op(), call, target, data),
+                call,
+                response -> {
+                    CallResult result =
+                            response.isUnknownXaBranch() && hasWaitedForXaBranch(call, target)
+                                    ? CallResult.SUCCESS
+                                    : response.result(target.type(), call.op());
+                    if (isEngine) {
+                        sagas.onResponse(call, response, () -> done.accept(result));
+                    } else {
+                        done.accept(result);
+                    }
+                });
+    }
+
+    private static byte[] request(BranchOperation op, BranchCall call, SeataBranchTarget target, String data) {
+        return new SeataFields.Writer(op == BranchOperation.COMMIT ? SeataMessageType.BRANCH_COMMIT : SeataMessageType.BRANCH_ROLLBACK)
+                .string(call.gid())
+                .number(Long.parseLong(call.branch()), Long.BYTES)
+                .number(target.type().number(), 1)
+                .string(target.resource())
+                .longString(data)
+                .toByteArray();
+    }
+
+    /// Whether an XA branch that no connected instance knows counts as ended.
+    ///
+    /// An instance that is not connected to this node may still hold the prepared branch. The
+    /// deadline is Seata's, extended after an outage so that this instance can reconnect.
+    private boolean hasWaitedForXaBranch(BranchCall call, SeataBranchTarget target) {
+        if (call.op() == BranchOperation.ROLLBACK && target.client().isEmpty()) {
+            // Format level 4 cannot store that a branch failed in phase one, which is the usual
+            // cause. The earlier branches keep their rows locked during this wait.
+            return call.attempt() >= UNREPORTED_ROLLBACK_ATTEMPTS;
+        }
+        return unknown.recordUnknown(call.gid(), call.branch())
+                && transactions
+                        .find(call.gid())
+                        .filter(SeataBranchCaller::isPastXaDeadline)
+                        .isPresent();
+    }
+
+    private static boolean isPastXaDeadline(GlobalTransaction transaction) {
+        long timeoutMs = transaction.policy().timeoutMs();
+        return transaction.changedMs() - transaction.createdMs()
+                > timeoutMs + Math.max(UNKNOWN_XA_BRANCH_WAIT_MS, timeoutMs);
+    }
+
+    /// Asks the first instance, and the next one for as long as the XA branch is unknown. MySQL and
+    /// MariaDB show a prepared branch only to the connection that still holds it.
+    private static void send(
+            List<SeataConnection> instances,
+            byte[] body,
+            BranchCall call,
+            Consumer<SeataBranchResponse> done) {
+        instances
+                .getFirst()
+                .sendBranchRequest(
+                        body,
+                        call,
+                        response -> {
+                            if (response.isUnknownXaBranch() && instances.size() > 1) {
+                                send(instances.subList(1, instances.size()), body, call, done);
+                            } else {
+                                done.accept(response);
+                            }
+                        });
+    }
+}

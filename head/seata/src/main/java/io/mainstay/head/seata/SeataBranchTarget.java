@@ -1,0 +1,82 @@
+package io.mainstay.head.seata;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+
+/// Where a branch is ended: `seata://AT/application/resource?client=address`, with names encoded.
+///
+/// @param application empty for a [remote action][#isRemoteAction]
+/// @param client `host:port` of the connection that registered the branch; empty if it is not known.
+///     Written only at format level 5, because older nodes would take it for a part of the resource
+record SeataBranchTarget(SeataBranchType type, String application, String resource, String client) {
+
+    static final String SCHEME = "seata";
+
+    private static final String PREFIX = SCHEME + "://";
+
+    /// An empty name: an empty part would be lost.
+    private static final String EMPTY_NAME = "+";
+
+    private static final String CLIENT = "?client=";
+
+    SeataBranchTarget(SeataBranchType type, String application, String resource) {
+        this(type, application, resource, "");
+    }
+
+    /// Whether this is a TCC branch that was registered by the caller of the action. Clients before
+    /// 2.1 do that for Dubbo and SOFA services, whose provider is another application.
+    boolean isRemoteAction() {
+        return type == SeataBranchType.TCC && application.isEmpty();
+    }
+
+    /// Whether any application that has the resource may end the branch.
+    ///
+    /// An AT branch has its undo log in the database. A TCC action of the same name in another
+    /// application is other code, unless the action is remote. Version 0.2.0 did not record that,
+    /// so a TCC branch of format level 4 may be remote too.
+    boolean allowsOtherApplications() {
+        return type == SeataBranchType.AT
+                || isRemoteAction()
+                || (type == SeataBranchType.TCC && client.isEmpty());
+    }
+
+    /// @throws IllegalArgumentException if it is none
+    static SeataBranchTarget of(String text) {
+        int query = text.indexOf(CLIENT);
+        return query < 0
+                ? parse(text, "")
+                : parse(text.substring(0, query), text.substring(query + CLIENT.length()));
+    }
+
+    private static SeataBranchTarget parse(String text, String client) {
+        int first = text.indexOf('/', PREFIX.length());
+        int second = text.indexOf('/', first + 1);
+        if (!text.startsWith(PREFIX)
+                || first < 0
+                || second < 0
+                || second == text.length() - 1
+                || text.indexOf('/', second + 1) >= 0) {
+            throw new IllegalArgumentException(text + " is no branch of Seata");
+        }
+        return new SeataBranchTarget(
+                SeataBranchType.valueOf(text.substring(PREFIX.length(), first)),
+                decodeName(text.substring(first + 1, second)),
+                decodeName(text.substring(second + 1)),
+                client);
+    }
+
+    private static String decodeName(String text) {
+        return text.equals(EMPTY_NAME) ? "" : URLDecoder.decode(text, StandardCharsets.UTF_8);
+    }
+
+    private static String encodeName(String text) {
+        return text.isEmpty() ? EMPTY_NAME : URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public String toString() {
+        String path = PREFIX + type + "/" + encodeName(application) + "/" + encodeName(resource);
+        return client.isEmpty() ? path : path + CLIENT + client;
+    }
+}

@@ -1,0 +1,48 @@
+package io.mainstay.head.seata;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/// Tracks for how long the instances at this node have not known an XA branch. Thread-safe.
+///
+/// After an outage a transaction can be past its deadline at the first response. The instance that
+/// holds the prepared branch needs time to reconnect before the branch may count as ended.
+final class UnknownXaBranchTracker {
+
+    /// Clients reconnect every 10 s, and an RM may need a second attempt after its TM.
+    private static final long MIN_WAIT_NANOS = Duration.ofSeconds(30).toNanos();
+
+    /// A longer time between two responses is an outage, and restarts the wait.
+    private static final long MAX_GAP_NANOS = Duration.ofSeconds(25).toNanos();
+
+    private record Key(String xid, String branch) {}
+
+    private record Wait(long firstNanos, long lastNanos) {}
+
+    private final LongSupplier nanoTime;
+
+    // Guarded by this object.
+    private final Map<Key, Wait> waits = new HashMap<>();
+    private long purgedNanos;
+
+    UnknownXaBranchTracker(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.purgedNanos = nanoTime.getAsLong();
+    }
+
+    /// Records that no instance knows the branch, and returns whether that has lasted long enough.
+    synchronized boolean recordUnknown(String xid, String branch) {
+        long now = nanoTime.getAsLong();
+        if (now - purgedNanos > MAX_GAP_NANOS) {
+            waits.values().removeIf(wait -> now - wait.lastNanos() > MAX_GAP_NANOS);
+            purgedNanos = now;
+        }
+        Key key = new Key(xid, branch);
+        Wait old = waits.get(key);
+        long first = old == null || now - old.lastNanos() > MAX_GAP_NANOS ? now : old.firstNanos();
+        waits.put(key, new Wait(first, now));
+        return now - first >= MIN_WAIT_NANOS;
+    }
+}
