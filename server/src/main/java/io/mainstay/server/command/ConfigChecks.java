@@ -30,7 +30,7 @@ final class ConfigChecks {
         findings.add(tls(config, now));
         findings.add(console(config));
         for (HeadFactory head : config.house().heads()) {
-            if (head.isOn(config.values())) {
+            if (head.isEnabled(config.values())) {
                 head.ports().stream()
                         .filter(port -> port.isOn(config.values()))
                         .map(port -> port(port.id(), config.bind(), port.port(config.values())))

@@ -35,11 +35,11 @@ final class Heads {
             factory.prepare(context);
         }
         for (HeadFactory factory : factories) {
-            if (!queues && factory.requiresDataReplica() && factory.isOn(context.settings())) {
+            if (!queues && factory.requiresDataReplica() && factory.isEnabled(context.settings())) {
                 LOG.info(
                         "{} is not served here: what it needs is on other nodes of the cluster",
                         factory.ports().getFirst().speaks());
-            } else if (factory.isOn(context.settings())) {
+            } else if (factory.isEnabled(context.settings())) {
                 start(factory, context, parts);
             }
         }

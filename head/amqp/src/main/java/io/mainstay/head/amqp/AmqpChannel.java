@@ -1,7 +1,7 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.head.amqp.wire.AmqpException;
-import io.mainstay.head.amqp.wire.Method;
+import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.MethodWriter;
 import io.mainstay.head.amqp.wire.ReplyCode;
@@ -22,158 +22,158 @@ import java.util.ArrayDeque;
 final class AmqpChannel {
 
     private final int number;
-    private final RunningConnection connection;
+    private final AmqpOpenConnection connection;
     private final ContentAssembler assembler;
-    private final ArrayDeque<Command> inbox = new ArrayDeque<>();
+    private final ArrayDeque<AmqpCommand> inbox = new ArrayDeque<>();
     private final ExchangeMethods exchanges;
     private final QueueMethods queues;
-    private final Publishing publishing;
-    private final Consuming consuming;
-    private final Settling settling;
+    private final AmqpPublishHandler publishHandler;
+    private final AmqpConsumeHandler consumeHandler;
+    private final AmqpAckHandler ackHandler;
     private final TransactionMethods transactions;
 
     /// What is being carried out, and how often it was tried again.
-    private @Nullable Method current;
+    private @Nullable AmqpMethod current;
 
-    private int triesAgain;
+    private int retries;
 
     /// It was tried again since this node did not know what it names.
-    private boolean looked;
+    private boolean topologyRefreshed;
 
-    private boolean busy;
+    private boolean paused;
     private boolean closed;
 
     /// Of a channel that we have closed: the client has been told, and it has closed it, too.
-    private boolean told;
+    private boolean closeSent;
 
-    private boolean askedToo;
+    private boolean closeReceived;
 
-    AmqpChannel(int number, RunningConnection connection) {
+    AmqpChannel(int number, AmqpOpenConnection connection) {
         this.number = number;
         this.connection = connection;
         this.assembler =
                 new ContentAssembler(
-                        connection.shared().config().messageMaxBytes(), connection.half());
+                        connection.shared().config().messageMaxBytes(), connection.partialMessageBudget());
         this.exchanges = new ExchangeMethods(this);
         this.queues = new QueueMethods(this);
         this.transactions = new TransactionMethods(this);
-        this.settling = new Settling(this, transactions);
-        this.consuming = new Consuming(this, queues, settling);
-        this.publishing = new Publishing(this, transactions, consuming);
-        transactions.use(publishing, settling);
+        this.ackHandler = new AmqpAckHandler(this, transactions);
+        this.consumeHandler = new AmqpConsumeHandler(this, queues, ackHandler);
+        this.publishHandler = new AmqpPublishHandler(this, transactions, consumeHandler);
+        transactions.wire(publishHandler, ackHandler);
     }
 
     // Commands.
 
-    void frame(int type, ByteBuf payload) throws AmqpException {
-        Command command = assembler.frame(type, payload);
+    void onFrame(int type, ByteBuf payload) throws AmqpException {
+        AmqpCommand command = assembler.onFrame(type, payload);
         if (command == null) {
             return;
         }
-        if (inbox.isEmpty() && ready(command)) {
-            perform(command);
+        if (inbox.isEmpty() && canExecute(command)) {
+            execute(command);
         } else {
             inbox.add(command);
-            connection.waits(command);
+            connection.onCommandQueued(command);
         }
     }
 
-    private boolean ready(Command command) {
-        return !busy
-                && !(command.waitsForPublishes() && publishing.unanswered() > 0)
-                && !(command.method() instanceof Method.BasicPublish && connection.publishWaits());
+    private boolean canExecute(AmqpCommand command) {
+        return !paused
+                && !(command.waitsForPublishes() && publishHandler.pendingCount() > 0)
+                && !(command.method() instanceof AmqpMethod.BasicPublish && connection.mustBlockPublish());
     }
 
     /// Carries out what waits and need not wait any more.
     void drain() {
-        while (!inbox.isEmpty() && !closed && ready(inbox.peek())) {
-            Command command = inbox.remove();
-            connection.waitsNoMore(command);
+        while (!inbox.isEmpty() && !closed && canExecute(inbox.peek())) {
+            AmqpCommand command = inbox.remove();
+            connection.onCommandDequeued(command);
             try {
-                perform(command);
-            } catch (AmqpException wrong) {
-                connection.failed(this, command.id(), wrong);
+                execute(command);
+            } catch (AmqpException error) {
+                connection.fail(this, command.id(), error);
             }
         }
     }
 
-    private void perform(Command command) throws AmqpException {
-        if (command.method() instanceof Method.BasicPublish) {
-            publishing.publish(command);
+    private void execute(AmqpCommand command) throws AmqpException {
+        if (command.method() instanceof AmqpMethod.BasicPublish) {
+            publishHandler.publish(command);
             return;
         }
         current = command.method();
-        triesAgain = 0;
-        looked = false;
+        retries = 0;
+        topologyRefreshed = false;
         try {
-            perform(command.method());
-        } catch (AmqpException wrong) {
-            failed(command.id(), wrong);
+            execute(command.method());
+        } catch (AmqpException error) {
+            retryOrThrow(command.id(), error);
         }
     }
 
     /// What another client has may be free in a moment, if that one is gone, and another node may know what this one does not: then the method is tried again.
-    private void failed(int id, AmqpException wrong) throws AmqpException {
-        Method method = current;
-        if (wrong.unknown() && method != null && !looked) {
-            looked = true;
+    private void retryOrThrow(int id, AmqpException error) throws AmqpException {
+        AmqpMethod method = current;
+        if (error.unknownLocally() && method != null && !topologyRefreshed) {
+            topologyRefreshed = true;
             pause();
-            connection.topology().latest(() -> answered(id, method, AmqpChannel.this::perform));
+            connection.topology().refresh(() -> resumeWith(id, method, AmqpChannel.this::execute));
             return;
         }
-        if (!wrong.taken() || method == null || triesAgain == AmqpLimits.TRIES_AGAIN) {
-            throw wrong;
+        if (!error.isHeldByOther() || method == null || retries == AmqpLimits.MAX_RETRIES) {
+            throw error;
         }
-        triesAgain++;
+        retries++;
         pause();
-        long waitMs = triesAgain == 1 ? 0 : AmqpLimits.TRY_AGAIN_MS;
-        connection.afterGoneClients(waitMs, () -> answered(id, method, AmqpChannel.this::perform));
+        long waitMs = retries == 1 ? 0 : AmqpLimits.RETRY_DELAY_MS;
+        connection.runAfterCleanup(waitMs, () -> resumeWith(id, method, AmqpChannel.this::execute));
     }
 
-    private void perform(Method method) throws AmqpException {
+    private void execute(AmqpMethod method) throws AmqpException {
         switch (method) {
-            case Method.BasicPublish _ ->
+            case AmqpMethod.BasicPublish _ ->
                     throw new IllegalStateException("a message is published with its content");
-            case Method.BasicAck(long tag, boolean multiple) -> settling.ack(tag, multiple);
-            case Method.BasicNack(long tag, boolean multiple, boolean requeue) ->
-                    settling.nack(tag, multiple, requeue);
-            case Method.BasicReject(long tag, boolean requeue) ->
-                    settling.nack(tag, false, requeue);
-            case Method.BasicRecover(boolean requeue) -> settling.recover(requeue, true);
-            case Method.BasicRecoverAsync(boolean requeue) -> settling.recover(requeue, false);
-            case Method.BasicQos qos -> consuming.qos(qos);
-            case Method.BasicConsume consume -> consuming.consume(consume);
-            case Method.BasicCancel cancel -> consuming.cancel(cancel);
-            case Method.BasicCancelOk _, Method.ChannelFlowOk _ -> {}
-            case Method.BasicGet get -> consuming.get(get);
-            case Method.ConfirmSelect(boolean noWait) -> confirmSelect(noWait);
-            case Method.TxSelect _ -> transactions.select(publishing.confirming());
-            case Method.TxCommit _ -> transactions.commit();
-            case Method.TxRollback _ -> transactions.rollback();
-            case Method.ExchangeDeclare declare -> exchanges.declare(declare);
-            case Method.ExchangeDelete delete -> exchanges.delete(delete);
-            case Method.ExchangeBind bind -> exchanges.bind(bind);
-            case Method.ExchangeUnbind unbind -> exchanges.unbind(unbind);
-            case Method.QueueDeclare declare -> queues.declare(declare);
-            case Method.QueueBind bind -> queues.bind(bind);
-            case Method.QueueUnbind unbind -> queues.unbind(unbind);
-            case Method.QueuePurge purge -> queues.purge(purge);
-            case Method.QueueDelete delete -> queues.delete(delete);
-            case Method.AccessRequest _ -> out().accessRequestOk(number);
-            case Method.ChannelFlow(boolean active) -> flow(active);
-            case Method.ChannelClose _ -> closedByClient();
-            case Method.ChannelOpen _ ->
+            case AmqpMethod.BasicAck(long tag, boolean multiple) -> ackHandler.ack(tag, multiple);
+            case AmqpMethod.BasicNack(long tag, boolean multiple, boolean requeue) ->
+                    ackHandler.nack(tag, multiple, requeue);
+            case AmqpMethod.BasicReject(long tag, boolean requeue) ->
+                    ackHandler.nack(tag, false, requeue);
+            case AmqpMethod.BasicRecover(boolean requeue) -> ackHandler.recover(requeue, true);
+            case AmqpMethod.BasicRecoverAsync(boolean requeue) -> ackHandler.recover(requeue, false);
+            case AmqpMethod.BasicQos qos -> consumeHandler.qos(qos);
+            case AmqpMethod.BasicConsume consume -> consumeHandler.consume(consume);
+            case AmqpMethod.BasicCancel cancel -> consumeHandler.cancel(cancel);
+            case AmqpMethod.BasicCancelOk _, AmqpMethod.ChannelFlowOk _ -> {}
+            case AmqpMethod.BasicGet get -> consumeHandler.get(get);
+            case AmqpMethod.ConfirmSelect(boolean noWait) -> confirmSelect(noWait);
+            case AmqpMethod.TxSelect _ -> transactions.select(publishHandler.isConfirming());
+            case AmqpMethod.TxCommit _ -> transactions.commit();
+            case AmqpMethod.TxRollback _ -> transactions.rollback();
+            case AmqpMethod.ExchangeDeclare declare -> exchanges.declare(declare);
+            case AmqpMethod.ExchangeDelete delete -> exchanges.delete(delete);
+            case AmqpMethod.ExchangeBind bind -> exchanges.bind(bind);
+            case AmqpMethod.ExchangeUnbind unbind -> exchanges.unbind(unbind);
+            case AmqpMethod.QueueDeclare declare -> queues.declare(declare);
+            case AmqpMethod.QueueBind bind -> queues.bind(bind);
+            case AmqpMethod.QueueUnbind unbind -> queues.unbind(unbind);
+            case AmqpMethod.QueuePurge purge -> queues.purge(purge);
+            case AmqpMethod.QueueDelete delete -> queues.delete(delete);
+            case AmqpMethod.AccessRequest _ -> out().accessRequestOk(number);
+            case AmqpMethod.ChannelFlow(boolean active) -> flow(active);
+            case AmqpMethod.ChannelClose _ -> onClientClose();
+            case AmqpMethod.ChannelOpen _ ->
                     throw new AmqpException(ReplyCode.CHANNEL_ERROR, "second 'channel.open' seen");
-            case Method.ChannelCloseOk _ ->
+            case AmqpMethod.ChannelCloseOk _ ->
                     throw new AmqpException(
                             ReplyCode.CHANNEL_ERROR, "'channel.close-ok' without a close");
-            case Method.ConnectionStartOk _,
-                    Method.ConnectionSecureOk _,
-                    Method.ConnectionTuneOk _,
-                    Method.ConnectionOpen _,
-                    Method.ConnectionClose _,
-                    Method.ConnectionCloseOk _,
-                    Method.ConnectionUpdateSecret _ ->
+            case AmqpMethod.ConnectionStartOk _,
+                    AmqpMethod.ConnectionSecureOk _,
+                    AmqpMethod.ConnectionTuneOk _,
+                    AmqpMethod.ConnectionOpen _,
+                    AmqpMethod.ConnectionClose _,
+                    AmqpMethod.ConnectionCloseOk _,
+                    AmqpMethod.ConnectionUpdateSecret _ ->
                     throw new AmqpException(
                             ReplyCode.COMMAND_INVALID,
                             "methods of the class connection belong on channel 0");
@@ -181,13 +181,13 @@ final class AmqpChannel {
     }
 
     private void confirmSelect(boolean noWait) throws AmqpException {
-        if (transactions.selected()) {
+        if (transactions.isSelected()) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED, "cannot switch from tx to confirm mode");
         }
-        publishing.confirm();
+        publishHandler.enableConfirms();
         if (!noWait) {
-            out().bare(number, MethodId.CONFIRM_SELECT_OK);
+            out().emptyMethod(number, MethodId.CONFIRM_SELECT_OK);
         }
     }
 
@@ -198,33 +198,33 @@ final class AmqpChannel {
         out().channelFlowOk(number, true);
     }
 
-    private void closedByClient() {
+    private void onClientClose() {
         release(
                 () -> {
-                    out().bare(number, MethodId.CHANNEL_CLOSE_OK);
-                    connection.forget(this);
+                    out().emptyMethod(number, MethodId.CHANNEL_CLOSE_OK);
+                    connection.removeChannel(this);
                 });
     }
 
     /// Ends the channel.
     ///
     /// @param tell says it to the client, when consumers have ended
-    void closedByUs(Runnable tell) {
+    void closeWithError(Runnable sendClose) {
         release(
                 () -> {
-                    tell.run();
-                    told = true;
-                    if (askedToo) {
-                        out().bare(number, MethodId.CHANNEL_CLOSE_OK);
+                    sendClose.run();
+                    closeSent = true;
+                    if (closeReceived) {
+                        out().emptyMethod(number, MethodId.CHANNEL_CLOSE_OK);
                     }
                 });
     }
 
     /// The client closes a channel that we have closed, and does not know it yet.
-    void closedByBoth() {
-        askedToo = true;
-        if (told) {
-            out().bare(number, MethodId.CHANNEL_CLOSE_OK);
+    void onSimultaneousClose() {
+        closeReceived = true;
+        if (closeSent) {
+            out().emptyMethod(number, MethodId.CHANNEL_CLOSE_OK);
         }
     }
 
@@ -234,7 +234,7 @@ final class AmqpChannel {
         return number;
     }
 
-    RunningConnection connection() {
+    AmqpOpenConnection connection() {
         return connection;
     }
 
@@ -244,52 +244,52 @@ final class AmqpChannel {
 
     /// What comes later waits for [#resume].
     void pause() {
-        busy = true;
+        paused = true;
     }
 
     void resume() {
-        busy = false;
-        connection.dirty(this);
+        paused = false;
+        connection.markDirty(this);
     }
 
     /// What is to be done with an answer; it may fail as the method itself.
-    interface Answered<T> {
-        void accept(T answer) throws AmqpException;
+    interface Continuation<T> {
+        void accept(T result) throws AmqpException;
     }
 
     /// An answer for which the channel paused: goes on with it, unless the channel is closed by now.
-    <T> void answered(int id, T answer, Answered<T> then) {
+    <T> void resumeWith(int id, T result, Continuation<T> then) {
         if (closed) {
             return;
         }
         resume();
         try {
             try {
-                then.accept(answer);
-            } catch (AmqpException wrong) {
-                failed(id, wrong);
+                then.accept(result);
+            } catch (AmqpException error) {
+                retryOrThrow(id, error);
             }
-        } catch (AmqpException wrong) {
-            connection.failed(this, id, wrong);
+        } catch (AmqpException error) {
+            connection.fail(this, id, error);
         }
     }
 
     /// Changes the topology; what comes later waits.
     ///
     /// @param id of the method that asks
-    void change(int id, TopologyChange change, Answered<TopologyOutcome.Done> then) {
+    void changeTopology(int id, TopologyChange change, Continuation<TopologyOutcome.Done> then) {
         pause();
         connection
                 .topology()
-                .change(change, outcome -> answered(id, outcome, it -> changed(it, then)));
+                .change(change, outcome -> resumeWith(id, outcome, it -> onTopologyChanged(it, then)));
     }
 
-    private static void changed(TopologyOutcome outcome, Answered<TopologyOutcome.Done> then)
+    private static void onTopologyChanged(TopologyOutcome outcome, Continuation<TopologyOutcome.Done> then)
             throws AmqpException {
         switch (outcome) {
             case TopologyOutcome.Done done -> then.accept(done);
             case TopologyOutcome.Rejected(TopologyOutcome.Reason reason, String message) ->
-                    throw TopologyCalls.error(reason, message);
+                    throw AmqpTopologyCalls.toAmqpException(reason, message);
             case TopologyOutcome.Unknown(String message) ->
                     throw new AmqpException(ReplyCode.INTERNAL_ERROR, message);
         }
@@ -297,22 +297,22 @@ final class AmqpChannel {
 
     // Turns and the end.
 
-    void tellConfirms() {
+    void sendConfirms() {
         if (!closed) {
-            publishing.tellConfirms();
+            publishHandler.sendConfirms();
         }
     }
 
-    void windowOpened() {
-        consuming.windowOpened();
+    void onWindowOpened() {
+        consumeHandler.onWindowOpened();
     }
 
     /// Whether everything is carried out and answered.
-    boolean idle() {
-        return closed || (inbox.isEmpty() && !busy && publishing.unanswered() == 0);
+    boolean isIdle() {
+        return closed || (inbox.isEmpty() && !paused && publishHandler.pendingCount() == 0);
     }
 
-    boolean closed() {
+    boolean isClosed() {
         return closed;
     }
 
@@ -320,36 +320,36 @@ final class AmqpChannel {
     ///
     /// @param then runs when queues are deleted that nobody else consumes and that do not outlive that, most often at once; never, if the connection ends
     private void release(Runnable then) {
-        tellConfirms();
-        end();
-        consuming.endAll(
+        sendConfirms();
+        shutDown();
+        consumeHandler.cancelAll(
                 () -> {
-                    if (!connection.left()) {
+                    if (!connection.isReleased()) {
                         then.run();
-                        connection.dirty(this);
+                        connection.markDirty(this);
                     }
                 });
-        settling.returnAll();
+        ackHandler.requeueAll();
     }
 
     /// Ends the channel with its connection, which gives everything back at once.
-    void end() {
+    void shutDown() {
         if (closed) {
             return;
         }
         closed = true;
-        connection.shared().quotas().channelClosed(connection.peer().user());
+        connection.shared().quotas().releaseChannel(connection.peer().user());
         connection.shared().messaging().traffic().increment(TrafficCounters.Counter.CHANNELS_CLOSED);
         assembler.release();
-        for (Command command : inbox) {
-            connection.waitsNoMore(command);
+        for (AmqpCommand command : inbox) {
+            connection.onCommandDequeued(command);
             command.release();
         }
         inbox.clear();
-        transactions.end();
-        publishing.end();
-        settling.end();
-        consuming.end();
+        transactions.discard();
+        publishHandler.close();
+        ackHandler.close();
+        consumeHandler.close();
     }
 
     /// For people who look; any thread.
@@ -358,15 +358,15 @@ final class AmqpChannel {
                 "%s (%s)".formatted(connectionName, number),
                 number,
                 "running",
-                publishing.confirming(),
-                transactions.selected(),
-                consuming.prefetch(),
-                consuming.globalPrefetch(),
-                settling.unackedNow(),
-                publishing.unconfirmedNow(),
-                publishing.publishedNow(),
-                consuming.deliveredNow(),
-                settling.ackedNow(),
-                consuming.infos());
+                publishHandler.isConfirming(),
+                transactions.isSelected(),
+                consumeHandler.prefetch(),
+                consumeHandler.globalPrefetch(),
+                ackHandler.unackedCount(),
+                publishHandler.unconfirmedCount(),
+                publishHandler.publishedCount(),
+                consumeHandler.deliveredCount(),
+                ackHandler.ackedCount(),
+                consumeHandler.consumerInfos());
     }
 }

@@ -2,10 +2,10 @@ package io.mainstay.head.amqp;
 
 import io.mainstay.common.Check;
 import io.mainstay.head.amqp.wire.AmqpException;
-import io.mainstay.head.amqp.wire.FrameDecoder;
+import io.mainstay.head.amqp.wire.AmqpFrameDecoder;
 import io.mainstay.head.amqp.wire.FrameType;
-import io.mainstay.head.amqp.wire.FrameWriter;
-import io.mainstay.head.amqp.wire.Method;
+import io.mainstay.head.amqp.wire.AmqpFrameWriter;
+import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodDecoder;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.MethodWriter;
@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
 /// ```
 /// What was read together is worked off together: publishes leave in one go and confirms are told in one go at the end of such a *turn*.
 final class AmqpConnection extends ChannelInboundHandlerAdapter
-        implements TcpConnection, FrameDecoder.Sink, Heartbeats.Line {
+        implements TcpConnection, AmqpFrameDecoder.Listener, AmqpHeartbeatMonitor.MonitoredConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(AmqpConnection.class);
 
@@ -48,31 +48,31 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         CLOSED
     }
 
-    private final Shared shared;
+    private final AmqpSharedState shared;
     private final boolean tls;
-    private final FrameDecoder decoder = new FrameDecoder(this, AmqpLimits.FRAME_FIRST);
-    private final Counter bytesIn = new Counter();
-    private final Counter bytesOut = new Counter();
+    private final AmqpFrameDecoder decoder = new AmqpFrameDecoder(this, AmqpLimits.INITIAL_FRAME_MAX);
+    private final SingleWriterCounter bytesIn = new SingleWriterCounter();
+    private final SingleWriterCounter bytesOut = new SingleWriterCounter();
     private Phase phase = Phase.HANDSHAKE;
-    private @Nullable Wire wire;
-    private @Nullable Handshake handshake;
+    private @Nullable Transport transport;
+    private @Nullable AmqpHandshake handshake;
 
     /// Ends a handshake that takes too long; cancelled afterwards, since it knows the connection.
     private @Nullable Future<?> handshakeTimer;
 
     /// Until the client has taken its goodbye.
-    private @Nullable Future<?> dropping;
+    private @Nullable Future<?> closeTimer;
 
-    private @Nullable RunningConnection running;
-    private @Nullable Heartbeats heartbeats;
+    private @Nullable AmqpOpenConnection running;
+    private @Nullable AmqpHeartbeatMonitor heartbeats;
     private boolean reading;
-    private boolean turnScheduled;
-    private boolean turnInAWhile;
+    private boolean iterationScheduled;
+    private boolean delayedIterationScheduled;
 
     /// What exists as soon as there is a socket.
-    record Wire(ChannelHandlerContext context, FrameWriter frames, MethodWriter out) {}
+    record Transport(ChannelHandlerContext context, AmqpFrameWriter frames, MethodWriter out) {}
 
-    AmqpConnection(Shared shared, boolean tls) {
+    AmqpConnection(AmqpSharedState shared, boolean tls) {
         this.shared = shared;
         this.tls = tls;
     }
@@ -92,68 +92,68 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        FrameWriter frames = new FrameWriter(context, AmqpLimits.FRAME_FIRST);
-        wire = new Wire(context, frames, new MethodWriter(frames));
-        handshake = new Handshake(this, shared, tls);
+        AmqpFrameWriter frames = new AmqpFrameWriter(context, AmqpLimits.INITIAL_FRAME_MAX);
+        transport = new Transport(context, frames, new MethodWriter(frames));
+        handshake = new AmqpHandshake(this, shared, tls);
         handshakeTimer =
                 context.executor()
                         .schedule(
-                                this::handshakeLate,
-                                AmqpLimits.HANDSHAKE_MS,
+                                this::onHandshakeTimeout,
+                                AmqpLimits.HANDSHAKE_TIMEOUT_MS,
                                 TimeUnit.MILLISECONDS);
     }
 
-    private void endHandshakeTimer() {
+    private void cancelHandshakeTimer() {
         if (handshakeTimer != null) {
             handshakeTimer.cancel(false);
             handshakeTimer = null;
         }
     }
 
-    private void handshakeLate() {
+    private void onHandshakeTimeout() {
         if (phase == Phase.HANDSHAKE) {
             LOG.info("AMQP client {}: the handshake took more than 10 s", peer());
-            drop();
+            closeSocket();
         }
     }
 
     // Frames.
 
     @Override
-    public void bytesIn(int bytes) {
+    public void onBytesRead(int bytes) {
         reading = true;
         bytesIn.add(bytes);
     }
 
     @Override
-    public boolean protocolHeader(ByteBuf header) {
-        return handshake().protocolHeader(header);
+    public boolean onProtocolHeader(ByteBuf header) {
+        return handshake().onProtocolHeader(header);
     }
 
     @Override
-    public void frame(int type, int channel, ByteBuf payload) {
+    public void onFrame(int type, int channel, ByteBuf payload) {
         if (phase == Phase.CLOSED) {
             return;
         }
         try {
             if (type == FrameType.HEARTBEAT) {
-                heartbeat(channel);
+                onHeartbeatFrame(channel);
             } else if (channel == 0) {
-                control(type, payload);
+                onControlFrame(type, payload);
             } else if (phase == Phase.RUNNING) {
-                running().frame(type, channel, payload);
+                running().onFrame(type, channel, payload);
             } else if (phase == Phase.HANDSHAKE) {
                 throw new AmqpException(
                         ReplyCode.CHANNEL_ERROR,
                         "frame on channel %s before the connection is open".formatted(channel));
             }
-        } catch (AmqpException wrong) {
+        } catch (AmqpException error) {
             int id = type == FrameType.METHOD ? MethodDecoder.id(payload) : MethodId.BASIC_PUBLISH;
-            failed(channel, id, wrong);
+            fail(channel, id, error);
         }
     }
 
-    private static void heartbeat(int channel) throws AmqpException {
+    private static void onHeartbeatFrame(int channel) throws AmqpException {
         if (channel != 0) {
             throw new AmqpException(
                     ReplyCode.UNEXPECTED_FRAME,
@@ -161,7 +161,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    private void control(int type, ByteBuf payload) throws AmqpException {
+    private void onControlFrame(int type, ByteBuf payload) throws AmqpException {
         if (type != FrameType.METHOD) {
             if (phase != Phase.CLOSING) {
                 throw new AmqpException(
@@ -172,22 +172,22 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         int id = MethodDecoder.id(payload);
         if (phase == Phase.CLOSING) {
             if (id == MethodId.CONNECTION_CLOSE) {
-                wire().out().bare(0, MethodId.CONNECTION_CLOSE_OK);
+                transport().out().emptyMethod(0, MethodId.CONNECTION_CLOSE_OK);
             } else if (id == MethodId.CONNECTION_CLOSE_OK) {
-                drop();
+                closeSocket();
             }
             return;
         }
-        Method method = MethodDecoder.decode(payload.nioBuffer());
+        AmqpMethod method = MethodDecoder.decode(payload.nioBuffer());
         switch (phase) {
-            case HANDSHAKE -> handshake().method(method);
+            case HANDSHAKE -> handshake().onMethod(method);
             case RUNNING -> {
-                if (method instanceof Method.ConnectionClose(int code, String text)) {
+                if (method instanceof AmqpMethod.ConnectionClose(int code, String text)) {
                     LOG.debug("AMQP connection {} closes: {} {}", peer(), code, text);
                     phase = Phase.ENDING;
-                    touched();
+                    scheduleIteration();
                 } else {
-                    running().control(method);
+                    running().onControlMethod(method);
                 }
             }
             case ENDING, CLOSING, CLOSED -> {}
@@ -195,113 +195,113 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public void frameError(AmqpException error) {
-        failed(0, 0, error);
+    public void onFrameError(AmqpException error) {
+        fail(0, 0, error);
         // No close-ok can be read any more; the client gets a moment to read our close.
-        wire().context()
+        transport().context()
                 .executor()
-                .schedule(this::drop, AmqpLimits.BROKEN_MS, TimeUnit.MILLISECONDS);
+                .schedule(this::closeSocket, AmqpLimits.FRAME_ERROR_LINGER_MS, TimeUnit.MILLISECONDS);
     }
 
     /// A client did what cannot be done: closes the channel or the connection, as the code says.
     ///
     /// @param channel its number, 0: the connection
     /// @param id of the method that failed, 0: none
-    void failed(int channel, int id, AmqpException why) {
+    void fail(int channel, int id, AmqpException error) {
         if (phase == Phase.CLOSED || phase == Phase.CLOSING) {
             return;
         }
-        LOG.info("AMQP client {}, channel {}: {}", peer(), channel, why.replyText());
+        LOG.info("AMQP client {}, channel {}: {}", peer(), channel, error.replyText());
         if (channel != 0
-                && !why.code().hard()
+                && !error.code().closesConnection()
                 && running != null
-                && running.closeChannel(channel, id, why)) {
-            touched();
+                && running.closeChannel(channel, id, error)) {
+            scheduleIteration();
             return;
         }
-        close(why.code(), why.replyText(), id);
+        close(error.code(), error.replyText(), id);
     }
 
     // The end.
 
     /// Tells the client that the connection ends, and ends it when the client has understood.
-    void close(ReplyCode code, String text, int failing) {
+    void close(ReplyCode code, String text, int failedMethodId) {
         if (phase == Phase.CLOSED || phase == Phase.CLOSING) {
             return;
         }
-        boolean told = phase != Phase.HANDSHAKE || handshake().closeIsUnderstood();
-        leave();
-        if (!told) {
-            drop();
+        boolean canSendClose = phase != Phase.HANDSHAKE || handshake().canReceiveClose();
+        releaseResources();
+        if (!canSendClose) {
+            closeSocket();
             return;
         }
         phase = Phase.CLOSING;
-        Runnable tell =
+        Runnable sendClose =
                 () -> {
                     if (phase == Phase.CLOSING) {
-                        wire().out().connectionClose(code.number(), text, failing);
+                        transport().out().connectionClose(code.number(), text, failedMethodId);
                         flush(null);
                     }
                 };
         if (running == null || code == ReplyCode.CONNECTION_FORCED) {
-            tell.run();
+            sendClose.run();
         } else {
-            running.whenLeft(tell);
+            running.whenReleased(sendClose);
         }
         pauseReading(false);
-        dropInTime();
+        scheduleSocketClose();
     }
 
     /// The client may not take what is left for it.
-    private void dropInTime() {
-        dropping =
-                wire().context()
+    private void scheduleSocketClose() {
+        closeTimer =
+                transport().context()
                         .executor()
-                        .schedule(this::drop, AmqpLimits.CLOSE_MS, TimeUnit.MILLISECONDS);
+                        .schedule(this::closeSocket, AmqpLimits.CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
     /// The client wants to go and everything that it asked for is answered.
-    private void end() {
-        RunningConnection present = running();
-        leave();
+    private void completeClientClose() {
+        AmqpOpenConnection current = running();
+        releaseResources();
         phase = Phase.CLOSING;
-        present.whenLeft(
+        current.whenReleased(
                 () -> {
                     if (phase == Phase.CLOSING) {
-                        wire().out().bare(0, MethodId.CONNECTION_CLOSE_OK);
-                        flush(this::drop);
-                        dropInTime();
+                        transport().out().emptyMethod(0, MethodId.CONNECTION_CLOSE_OK);
+                        flush(this::closeSocket);
+                        scheduleSocketClose();
                     }
                 });
     }
 
-    private void leave() {
+    private void releaseResources() {
         if (running != null) {
-            running.leave();
+            running.release();
         }
     }
 
     /// Closes the socket now.
-    void drop() {
+    void closeSocket() {
         if (phase != Phase.CLOSED) {
             phase = Phase.CLOSED;
             flush(null);
-            wire().context().close();
+            transport().context().close();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         phase = Phase.CLOSED;
-        endHandshakeTimer();
-        if (dropping != null) {
-            dropping.cancel(false);
+        cancelHandshakeTimer();
+        if (closeTimer != null) {
+            closeTimer.cancel(false);
         }
-        leave();
+        releaseResources();
         if (heartbeats != null) {
             heartbeats.stop();
         }
-        wire().frames().release();
+        transport().frames().release();
         context.fireChannelInactive();
     }
 
@@ -309,17 +309,17 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof IOException) {
             LOG.debug("AMQP connection {} broke", peer(), cause);
-            drop();
+            closeSocket();
         } else if (cause instanceof DecoderException && phase == Phase.HANDSHAKE) {
-            LOG.info("AMQP client {}: {}", peer(), handshakeFailure(cause));
-            drop();
+            LOG.info("AMQP client {}: {}", peer(), describeHandshakeFailure(cause));
+            closeSocket();
         } else {
             LOG.error("AMQP connection {} failed", peer(), cause);
             close(ReplyCode.INTERNAL_ERROR, "INTERNAL_ERROR - see the log of the node", 0);
         }
     }
 
-    private static String handshakeFailure(Throwable cause) {
+    private static String describeHandshakeFailure(Throwable cause) {
         return cause instanceof NotSslRecordException
                 ? "speaks no TLS, which this port wants (amqps); without TLS: amqp.port"
                 : String.valueOf(cause.getMessage());
@@ -330,56 +330,56 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         reading = false;
-        turn();
+        finishIteration();
         context.fireChannelReadComplete();
     }
 
     /// Something happened that a turn must end: it ends with what is being read, or else soon.
-    void touched() {
-        if (!reading && !turnScheduled) {
-            turnScheduled = true;
-            wire().context().executor().execute(this::turn);
+    void scheduleIteration() {
+        if (!reading && !iterationScheduled) {
+            iterationScheduled = true;
+            transport().context().executor().execute(this::finishIteration);
         }
     }
 
     /// As [#touched], after a while.
-    void touchedIn(long ms) {
-        if (!turnInAWhile) {
-            turnInAWhile = true;
-            wire().context()
+    void scheduleIterationIn(long ms) {
+        if (!delayedIterationScheduled) {
+            delayedIterationScheduled = true;
+            transport().context()
                     .executor()
                     .schedule(
                             () -> {
-                                turnInAWhile = false;
-                                touched();
+                                delayedIterationScheduled = false;
+                                scheduleIteration();
                             },
                             ms,
                             TimeUnit.MILLISECONDS);
         }
     }
 
-    private void turn() {
-        turnScheduled = false;
+    private void finishIteration() {
+        iterationScheduled = false;
         if (running != null && (phase == Phase.RUNNING || phase == Phase.ENDING)) {
-            running.endTurn();
-            if (phase == Phase.ENDING && running.idle()) {
-                end();
+            running.finishIteration();
+            if (phase == Phase.ENDING && running.isIdle()) {
+                completeClientClose();
             }
         }
         flush(null);
         if (running != null && phase == Phase.RUNNING) {
-            pauseReading(running.full());
+            pauseReading(running.shouldPauseReads());
         }
     }
 
     /// @param written runs when everything has left, `null`: nobody asks
     void flush(@Nullable Runnable written) {
-        wire().frames().flush(written);
-        bytesOut.set(wire().frames().bytesOut());
+        transport().frames().flush(written);
+        bytesOut.set(transport().frames().bytesOut());
     }
 
     void pauseReading(boolean pause) {
-        var config = wire().context().channel().config();
+        var config = transport().context().channel().config();
         if (config.isAutoRead() == pause) {
             config.setAutoRead(!pause);
         }
@@ -392,17 +392,17 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     }
 
     /// The connection is open.
-    void opened(RunningConnection connection) {
+    void onOpened(AmqpOpenConnection connection) {
         running = connection;
         phase = Phase.RUNNING;
-        endHandshakeTimer();
+        cancelHandshakeTimer();
         handshake = null;
     }
 
-    void tuned(long frameMax, int heartbeatSeconds) {
+    void onTuned(long frameMax, int heartbeatSeconds) {
         decoder.frameMax(frameMax);
-        wire().frames().frameMax(frameMax);
-        heartbeats = new Heartbeats(this, wire().context().channel().eventLoop(), heartbeatSeconds);
+        transport().frames().frameMax(frameMax);
+        heartbeats = new AmqpHeartbeatMonitor(this, transport().context().channel().eventLoop(), heartbeatSeconds);
     }
 
     // Heartbeats.
@@ -418,71 +418,71 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public boolean paused() {
-        return !wire().context().channel().config().isAutoRead();
+    public boolean isReadPaused() {
+        return !transport().context().channel().config().isAutoRead();
     }
 
     @Override
-    public void beat() {
+    public void sendHeartbeat() {
         // What waits to be written says the same.
-        if (wire().context().channel().isWritable()) {
-            wire().frames().heartbeat();
+        if (transport().context().channel().isWritable()) {
+            transport().frames().writeHeartbeat();
             flush(null);
         }
     }
 
     /// The client waits for the end of an alarm, or not any more.
-    void heldBack(boolean is) {
-        Check.present(heartbeats, "not tuned").heldBack(is);
+    void setBlocked(boolean blocked) {
+        Check.present(heartbeats, "not tuned").setBlocked(blocked);
     }
 
     @Override
-    public void lost() {
+    public void onHeartbeatTimeout() {
         LOG.info("AMQP connection {}: the client was silent for too long", peer());
-        drop();
+        closeSocket();
     }
 
     /// Runs it on the event loop after so long, when nothing is left of clients that are gone by then.
-    void afterGoneClients(long waitMs, Runnable action) {
-        wire().context()
+    void runAfterCleanup(long waitMs, Runnable action) {
+        transport().context()
                 .executor()
                 .schedule(
                         () ->
-                                shared.gone()
-                                        .await(wire().context().executor(), () -> onLoop(action)),
+                                shared.cleanupTracker()
+                                        .awaitCleanup(transport().context().executor(), () -> runOnEventLoop(action)),
                         waitMs,
                         TimeUnit.MILLISECONDS);
     }
 
     /// Runs it on the connection's event loop, or never if the head is closed. Any thread.
-    void onLoop(Runnable action) {
+    void runOnEventLoop(Runnable action) {
         try {
-            wire().context().executor().execute(action);
-        } catch (RejectedExecutionException ended) {
+            transport().context().executor().execute(action);
+        } catch (RejectedExecutionException e) {
             LOG.debug("AMQP connection {} ended with its event loop", peer());
         }
     }
 
-    Wire wire() {
-        return Check.present(wire, "a connection without a socket");
+    Transport transport() {
+        return Check.present(transport, "a connection without a socket");
     }
 
     String peer() {
-        return String.valueOf(wire().context().channel().remoteAddress());
+        return String.valueOf(transport().context().channel().remoteAddress());
     }
 
-    private Handshake handshake() {
+    private AmqpHandshake handshake() {
         return Check.present(handshake, "the handshake is over");
     }
 
-    private RunningConnection running() {
+    private AmqpOpenConnection running() {
         return Check.present(running, "the connection is not open");
     }
 
     /// The alarm of the node rings, or ends.
-    void alarmChanged() {
+    void onAlarmChanged() {
         if (running != null && phase == Phase.RUNNING) {
-            running.alarmChanged();
+            running.onAlarmChanged();
         }
     }
 }

@@ -55,7 +55,7 @@ public final class AmqpHead implements Head {
             Platform platform,
             PublishAlarm alarm,
             FencingTokenValidator fences,
-            HalfMessageStore held)
+            HalfMessageStore heldMessages)
             throws PortUnavailableException {
         // Beats and the handshake's own time see to silent sockets.
         TcpServer<AmqpConnection> server =
@@ -63,10 +63,10 @@ public final class AmqpHead implements Head {
                         "amqp",
                         new TcpLimits(
                                 config.maxConnections() + AmqpLimits.SPARE_SOCKETS, Duration.ZERO));
-        DirectReplies replies = new DirectReplies(messaging.replyForwarder());
+        DirectReplyRouter replies = new DirectReplyRouter(messaging.replyForwarder());
         messaging.replyForwarder().registerReceiver(replies);
-        Shared shared =
-                new Shared(
+        AmqpSharedState shared =
+                new AmqpSharedState(
                         config,
                         messaging,
                         authenticator,
@@ -74,11 +74,11 @@ public final class AmqpHead implements Head {
                         alarm,
                         replies,
                         server::count,
-                        new DeliveriesInHand(AmqpLimits.ALL_IN_HAND),
-                        new Quotas(config.maxConnections()),
-                        new GoneClients(),
+                        new NodeUnackedLimit(AmqpLimits.NODE_MAX_UNACKED),
+                        new AmqpConnectionQuotas(config.maxConnections()),
+                        new ConnectionCleanupTracker(),
                         fences,
-                        held);
+                        heldMessages);
         AmqpHead head = new AmqpHead(server);
         boolean started = false;
         try {
@@ -88,7 +88,7 @@ public final class AmqpHead implements Head {
             if (tls != null) {
                 head.endpoints.add(
                         server.listen(
-                                overTls(config.host(), tls),
+                                createTlsPort(config.host(), tls),
                                 () -> new AmqpConnection(shared, true)));
             }
             started = true;
@@ -97,11 +97,11 @@ public final class AmqpHead implements Head {
                 head.close();
             }
         }
-        alarm.addListener(() -> server.each(AmqpConnection::alarmChanged));
+        alarm.addListener(() -> server.each(AmqpConnection::onAlarmChanged));
         return head;
     }
 
-    private static TcpPort overTls(String host, AmqpHeadConfig.Tls tls) {
+    private static TcpPort createTlsPort(String host, AmqpHeadConfig.Tls tls) {
         AmqpHeadConfig.ClientCertificates clients = tls.clients();
         return new TcpPort(
                 "amqps",

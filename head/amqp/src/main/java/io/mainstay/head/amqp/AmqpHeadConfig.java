@@ -40,7 +40,7 @@ public record AmqpHeadConfig(
     /// RabbitMQ's default.
     public static final Set<String> LOOPBACK_USERS = Set.of("guest");
 
-    private static final int MESSAGE_MOST_BYTES = 512 << 20;
+    private static final int MESSAGE_SIZE_CEILING_BYTES = 512 << 20;
 
     public AmqpHeadConfig {
         Check.that(port >= 0 && port <= 65_535, "amqp.port is %s, allowed: 0 to 65535", port);
@@ -51,10 +51,10 @@ public record AmqpHeadConfig(
                 channelMax);
         Check.that(transactionMaxBytes > 0, "a transaction of %s bytes", transactionMaxBytes);
         Check.that(
-                messageMaxBytes > 0 && messageMaxBytes <= MESSAGE_MOST_BYTES,
+                messageMaxBytes > 0 && messageMaxBytes <= MESSAGE_SIZE_CEILING_BYTES,
                 "the largest message is %s bytes, allowed: 1 to %s",
                 messageMaxBytes,
-                MESSAGE_MOST_BYTES);
+                MESSAGE_SIZE_CEILING_BYTES);
     }
 
     /// @param port 0: a free one

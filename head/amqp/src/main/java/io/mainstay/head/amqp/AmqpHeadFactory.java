@@ -38,7 +38,7 @@ public final class AmqpHeadFactory implements HeadFactory {
 
     /// The port over TLS belongs to the other one and goes with it.
     @Override
-    public boolean isOn(SettingValues values) {
+    public boolean isEnabled(SettingValues values) {
         return PLAIN.isOn(values);
     }
 
@@ -107,7 +107,7 @@ public final class AmqpHeadFactory implements HeadFactory {
 
     @Override
     public void prepare(HeadContext context) {
-        RemovedUsers.watch(
+        DeletedUserDisconnector.watch(
                 context.services().get(AccessControl.class),
                 context.services().get(Messaging.class).clients());
     }
@@ -119,7 +119,7 @@ public final class AmqpHeadFactory implements HeadFactory {
                 new AmqpHeadConfig(
                         context.host(),
                         PLAIN.port(values),
-                        tls(context),
+                        tlsConfig(context),
                         values.intValue("amqp.message-max-bytes"),
                         values.intValue("amqp.max-connections"),
                         values.intValue("amqp.channel-max"),
@@ -134,16 +134,16 @@ public final class AmqpHeadFactory implements HeadFactory {
                 context.services().find(HalfMessageStore.class).orElse(HalfMessageStore.NONE));
     }
 
-    private static AmqpHeadConfig.@Nullable Tls tls(HeadContext context) {
+    private static AmqpHeadConfig.@Nullable Tls tlsConfig(HeadContext context) {
         TlsKeys keys = context.tls();
         SettingValues values = context.settings();
         return keys == null || !TLS.isOn(values)
                 ? null
                 : new AmqpHeadConfig.Tls(
-                        TLS.port(values), keys.certificate(), keys.key(), clients(values));
+                        TLS.port(values), keys.certificate(), keys.key(), clientCertificateConfig(values));
     }
 
-    private static @Nullable ClientCertificates clients(SettingValues values) {
+    private static @Nullable ClientCertificates clientCertificateConfig(SettingValues values) {
         Path ca = values.path(CLIENT_CA).orElse(null);
         return ca == null
                 ? null

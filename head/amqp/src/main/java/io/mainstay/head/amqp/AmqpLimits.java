@@ -7,7 +7,7 @@ final class AmqpLimits {
     static final int FRAME_MAX = 131_072;
 
     /// Before a client is known; RabbitMQ's number since 4.1.
-    static final int FRAME_FIRST = 8192;
+    static final int INITIAL_FRAME_MAX = 8192;
 
     /// The least that may be agreed on: the protocol's number.
     static final int FRAME_MIN = 4096;
@@ -18,13 +18,13 @@ final class AmqpLimits {
     static final int SPARE_SOCKETS = 1024;
 
     /// From the first byte until the connection is open.
-    static final long HANDSHAKE_MS = 10_000;
+    static final long HANDSHAKE_TIMEOUT_MS = 10_000;
 
     /// For the answer to a close, then the socket goes.
-    static final long CLOSE_MS = 10_000;
+    static final long CLOSE_TIMEOUT_MS = 10_000;
 
     /// For a client whose bytes are no frames to read why it is thrown out.
-    static final long BROKEN_MS = 1_000;
+    static final long FRAME_ERROR_LINGER_MS = 1_000;
 
     static final int CONSUMERS_PER_CHANNEL = 4096;
 
@@ -36,51 +36,51 @@ final class AmqpLimits {
 
     /// Published bytes of a connection that are not answered yet; then it is not read. With many connections each has a share of [#ALL_UNDER_WAY_BYTES], but never
     /// less than [#LEAST_UNDER_WAY_BYTES].
-    static final long UNDER_WAY_BYTES = 16L << 20;
+    static final long MAX_PENDING_BYTES = 16L << 20;
 
-    static final long LEAST_UNDER_WAY_BYTES = 64 << 10;
+    static final long MIN_PENDING_BYTES = 64 << 10;
 
     /// Of all connections: an eighth of the heap.
-    static final long ALL_UNDER_WAY_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    static final long NODE_MAX_PENDING_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     /// What a delivery in hand takes of the heap, in messaging and here.
-    private static final int IN_HAND_BYTES = 128;
+    private static final int UNACKED_ENTRY_BYTES = 128;
 
     /// Deliveries in hand of all channels: a sixteenth of the heap.
-    static final long ALL_IN_HAND = Runtime.getRuntime().maxMemory() / 16 / IN_HAND_BYTES;
+    static final long NODE_MAX_UNACKED = Runtime.getRuntime().maxMemory() / 16 / UNACKED_ENTRY_BYTES;
 
     /// What another client has is asked for again so often before it is refused, the second time after so long: a proxy may tell later that a client is gone than
     /// bring the next one.
-    static final int TRIES_AGAIN = 2;
+    static final int MAX_RETRIES = 2;
 
-    static final long TRY_AGAIN_MS = 100;
+    static final long RETRY_DELAY_MS = 100;
 
     /// Until a connection that is held back for a queue's consumers is looked at again.
-    static final long HELD_BACK_MS = 2;
+    static final long THROTTLE_CHECK_MS = 2;
 
     /// A connection that has published as much as it may to queues without a leader is told so after that time: a change of leader is over by then.
     static final long LEADERLESS_MS = 3_000;
 
     /// Until it is looked at again.
-    static final long LOOK_FOR_LEADER_MS = 500;
+    static final long LEADER_CHECK_MS = 500;
 
     /// Unwritten deliveries of a connection in bytes.
     static final long UNWRITTEN_BYTES = 4L << 20;
 
     /// What a delivery takes beside its body.
-    static final int DELIVERY_BYTES = 128;
+    static final int DELIVERY_OVERHEAD_BYTES = 128;
 
     /// Publishes and settles of one transaction.
     static final int TRANSACTION_ITEMS = 65_536;
 
     /// Messages of a connection that are half here, as multiples of the largest message.
-    static final int HALF_MESSAGES = 4;
+    static final int MAX_PARTIAL_MESSAGES = 4;
 
     /// Milliseconds that a message may live at most: RabbitMQ's bound.
     static final long TTL_MAX_MS = 0xffff_ffffL;
 
     /// Names in CC and BCC together.
-    static final int COPIES = 1024;
+    static final int MAX_CC_KEYS = 1024;
 
     private AmqpLimits() {}
 }

@@ -26,16 +26,16 @@ final class ChannelConsumer implements DeliveryListener {
     private static final long NONE = -1;
 
     private final AmqpChannel channel;
-    private final Consuming consuming;
-    private final Settling settling;
+    private final AmqpConsumeHandler consumeHandler;
+    private final AmqpAckHandler ackHandler;
     private final QueueView queue;
-    private final Wish wish;
+    private final Options options;
     private final byte[] tagBytes;
     private final ChannelWindow window;
-    private final ChannelWindow.Share share;
+    private final ChannelWindow.ConsumerShare share;
 
     /// The how many-th delivery of its channel came last.
-    private long servedAt;
+    private long lastServedAt;
 
     /// Written on the event loop.
     private volatile @Nullable QueueConsumer handle;
@@ -43,22 +43,22 @@ final class ChannelConsumer implements DeliveryListener {
     private boolean subscribed;
 
     /// Deliveries that are not settled, and whether their sequences grew with every one of them.
-    private int inHand;
+    private int unackedCount;
 
     private boolean ordered = true;
-    private long latest = NONE;
+    private long lastDelivered = NONE;
 
     /// A range of sequences that are to be settled together, and how many deliveries are in it.
-    private long first = NONE;
+    private long rangeStart = NONE;
 
-    private long last = NONE;
-    private int settled;
+    private long rangeEnd = NONE;
+    private int batchCount;
 
     /// Ranges before it that are to be settled with it; mostly there are none.
-    private final List<Long> earlier = new ArrayList<>();
+    private final List<Long> earlierRanges = new ArrayList<>();
 
     /// What the client asked for.
-    record Wish(
+    record Options(
             String tag,
             boolean autoAck,
             boolean exclusive,
@@ -68,24 +68,24 @@ final class ChannelConsumer implements DeliveryListener {
 
     ChannelConsumer(
             AmqpChannel channel,
-            Consuming consuming,
-            Settling settling,
+            AmqpConsumeHandler consumeHandler,
+            AmqpAckHandler ackHandler,
             QueueView queue,
-            Wish wish,
+            Options options,
             ChannelWindow window,
-            ChannelWindow.Share share) {
+            ChannelWindow.ConsumerShare share) {
         this.channel = channel;
-        this.consuming = consuming;
-        this.settling = settling;
+        this.consumeHandler = consumeHandler;
+        this.ackHandler = ackHandler;
         this.queue = queue;
-        this.wish = wish;
-        this.tagBytes = wish.tag().getBytes(StandardCharsets.UTF_8);
+        this.options = options;
+        this.tagBytes = options.tag().getBytes(StandardCharsets.UTF_8);
         this.window = window;
         this.share = share;
     }
 
     String tag() {
-        return wish.tag();
+        return options.tag();
     }
 
     QueueView queue() {
@@ -96,71 +96,71 @@ final class ChannelConsumer implements DeliveryListener {
         return handle;
     }
 
-    void handle(QueueConsumer itsHandle) {
-        handle = itsHandle;
+    void handle(QueueConsumer newHandle) {
+        handle = newHandle;
     }
 
     /// Any thread.
     ConsumerInfo info() {
         QueueConsumer consumer = handle;
         return new ConsumerInfo(
-                wish.tag(),
+                options.tag(),
                 queue.name(),
-                wish.autoAck(),
-                wish.exclusive(),
-                wish.prefetch(),
+                options.autoAck(),
+                options.exclusive(),
+                options.prefetch(),
                 true,
                 consumer == null ? -1 : consumer.nextOffset(),
-                wish.arguments());
+                options.arguments());
     }
 
     @Override
     public void onSubscribed(QueueConsumer consumer) {
         handle = consumer;
         subscribed = true;
-        channel.answered(
+        channel.resumeWith(
                 MethodId.BASIC_CONSUME,
                 consumer,
                 it -> {
-                    if (!wish.noWait()) {
-                        channel.out().basicConsumeOk(channel.number(), wish.tag());
+                    if (!options.noWait()) {
+                        channel.out().basicConsumeOk(channel.number(), options.tag());
                     }
                 });
     }
 
     @Override
     public void onRejected(QueueConsumer consumer, TopologyOutcome.Reason reason, String message) {
-        consuming.ended(this);
-        channel.answered(
+        consumeHandler.removeConsumer(this);
+        channel.resumeWith(
                 MethodId.BASIC_CONSUME,
                 reason,
                 it -> {
-                    AmqpException wrong = TopologyCalls.error(it, message);
+                    AmqpException error = AmqpTopologyCalls.toAmqpException(it, message);
                     // The queue refuses nobody but who wants to be alone, or meets such a one.
-                    boolean taken = it == TopologyOutcome.Reason.ACCESS_REFUSED;
-                    throw new AmqpException(wrong.code(), message, taken);
+                    boolean heldByOther = it == TopologyOutcome.Reason.ACCESS_REFUSED;
+                    throw new AmqpException(error.code(), message, heldByOther);
                 });
     }
 
     @Override
     public void onDelivery(QueueConsumer consumer, Delivery delivery) {
         StoredMessage message = delivery.message();
-        channel.connection().delivering(message.bodyBytes());
-        if (channel.closed()) {
-            if (!wish.autoAck()) {
+        channel.connection().recordUnflushedDelivery(message.bodyBytes());
+        if (channel.isClosed()) {
+            if (!options.autoAck()) {
                 consumer.settle(delivery.sequence(), delivery.sequence(), Settlement.REQUEUE);
             }
             return;
         }
         long tag;
-        if (wish.autoAck()) {
-            tag = settling.skip();
+        if (options.autoAck()) {
+            tag = ackHandler.nextAutoAckTag();
         } else {
-            tag = settling.add(this, delivery.sequence());
-            taken(delivery.sequence());
+            tag = ackHandler.addUnacked(this, delivery.sequence());
+            recordUnacked(delivery.sequence());
         }
-        servedAt = consuming.delivered();
-        settling.handedOut(queue, delivery, "deliver", tag, wish.autoAck());
+        lastServedAt = consumeHandler.countDelivery();
+        ackHandler.traceDelivery(queue, delivery, "deliver", tag, options.autoAck());
         channel.out()
                 .basicDeliver(
                         channel.number(),
@@ -170,43 +170,43 @@ final class ChannelConsumer implements DeliveryListener {
                         message.exchangeBytes(),
                         message.routingKeyBytes());
         channel.connection()
-                .wire()
+                .transport()
                 .frames()
-                .content(channel.number(), DeliveryProperties.of(queue, delivery), message.body());
+                .writeContent(channel.number(), DeliveryProperties.of(queue, delivery), message.body());
     }
 
-    private void taken(long sequence) {
-        ordered = inHand == 0 || ordered && sequence > latest;
-        latest = sequence;
-        inHand++;
+    private void recordUnacked(long sequence) {
+        ordered = unackedCount == 0 || ordered && sequence > lastDelivered;
+        lastDelivered = sequence;
+        unackedCount++;
     }
 
     @Override
     public void onDeliveryBatchEnd() {
-        channel.connection().deliveredAll();
+        channel.connection().flushDeliveries();
     }
 
     @Override
-    public void onCancelled(QueueConsumer consumer, String why) {
-        if (channel.closed()) {
+    public void onCancelled(QueueConsumer consumer, String reason) {
+        if (channel.isClosed()) {
             return;
         }
-        consuming.ended(this);
+        consumeHandler.removeConsumer(this);
         if (!subscribed) {
             // It ended before it began: the client waits for an answer.
-            onRejected(consumer, TopologyOutcome.Reason.NOT_FOUND, why);
+            onRejected(consumer, TopologyOutcome.Reason.NOT_FOUND, reason);
             return;
         }
-        if (channel.connection().peer().can("consumer_cancel_notify")) {
-            channel.out().basicCancel(channel.number(), wish.tag());
-            channel.connection().dirty(channel);
+        if (channel.connection().peer().supports("consumer_cancel_notify")) {
+            channel.out().basicCancel(channel.number(), options.tag());
+            channel.connection().markDirty(channel);
         }
     }
 
     @Override
     public void onAckTimeout(QueueConsumer consumer, long sequence, long timeoutMs) {
         channel.connection()
-                .failed(
+                .fail(
                         channel,
                         0,
                         new AmqpException(
@@ -216,68 +216,68 @@ final class ChannelConsumer implements DeliveryListener {
     }
 
     /// A transaction settles a delivery: what is settled beside it must not be a range with that one in it.
-    void held() {
+    void markUnordered() {
         ordered = false;
     }
 
     /// Notes a delivery to be settled by [#settle]. A range may skip sequences that this consumer does not have; as long as sequences grow with tags,
     /// it can have none between two that are settled together.
-    void settling(long sequence) {
-        boolean grows = last != NONE && (sequence == last + 1 || (ordered && sequence > last));
-        if (!grows) {
-            if (first != NONE) {
-                earlier.add(first);
-                earlier.add(last);
+    void addToSettleBatch(long sequence) {
+        boolean extendsRange = rangeEnd != NONE && (sequence == rangeEnd + 1 || (ordered && sequence > rangeEnd));
+        if (!extendsRange) {
+            if (rangeStart != NONE) {
+                earlierRanges.add(rangeStart);
+                earlierRanges.add(rangeEnd);
             }
-            first = sequence;
+            rangeStart = sequence;
         }
-        last = sequence;
-        settled++;
+        rangeEnd = sequence;
+        batchCount++;
     }
 
     /// Gives the channel's window what was noted.
     ///
     /// @return whether another consumer waits for the room that this made
-    boolean makeRoom() {
-        int deliveries = settled;
-        settled = 0;
-        inHand -= deliveries;
-        return window.settled(deliveries);
+    boolean releaseWindow() {
+        int deliveries = batchCount;
+        batchCount = 0;
+        unackedCount -= deliveries;
+        return window.onSettled(deliveries);
     }
 
     /// Settles what was noted.
-    void settle(Settlement settlement) {
+    void flushSettleBatch(Settlement settlement) {
         QueueConsumer consumer = handle;
-        if (first != NONE && consumer != null) {
-            if (earlier.isEmpty()) {
-                consumer.settle(first, last, settlement);
+        if (rangeStart != NONE && consumer != null) {
+            if (earlierRanges.isEmpty()) {
+                consumer.settle(rangeStart, rangeEnd, settlement);
             } else {
-                earlier.add(first);
-                earlier.add(last);
-                consumer.settle(earlier.stream().mapToLong(Long::longValue).toArray(), settlement);
-                earlier.clear();
+                earlierRanges.add(rangeStart);
+                earlierRanges.add(rangeEnd);
+                consumer.settle(earlierRanges.stream().mapToLong(Long::longValue).toArray(), settlement);
+                earlierRanges.clear();
             }
         }
-        first = NONE;
-        last = NONE;
+        rangeStart = NONE;
+        rangeEnd = NONE;
     }
 
     /// One delivery was settled by a transaction.
-    void settledElsewhere() {
-        inHand--;
-        window.settled(1);
+    void onSettledByTransaction() {
+        unackedCount--;
+        window.onSettled(1);
     }
 
-    ChannelWindow.Share share() {
+    ChannelWindow.ConsumerShare share() {
         return share;
     }
 
-    long servedAt() {
-        return servedAt;
+    long lastServedAt() {
+        return lastServedAt;
     }
 
     /// See [QueueConsumer#takeTurn].
-    void takeTurn(Runnable then) {
+    void claimWindow(Runnable then) {
         if (handle == null) {
             then.run();
         } else {
@@ -285,7 +285,7 @@ final class ChannelConsumer implements DeliveryListener {
         }
     }
 
-    void windowOpened() {
+    void onWindowOpened() {
         if (handle != null) {
             handle.onWindowOpened();
         }

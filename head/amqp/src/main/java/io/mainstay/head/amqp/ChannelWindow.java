@@ -12,89 +12,89 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ChannelWindow implements DeliveryWindow {
 
     /// Of a channel that has ended: whatever is settled behind that, it stays below 0.
-    private static final int ENDED = Integer.MIN_VALUE / 2;
+    private static final int CLOSED = Integer.MIN_VALUE / 2;
 
     private final ConnectionWindow connection;
-    private final DeliveriesInHand inHand;
-    private final AtomicInteger unsettled = new AtomicInteger();
-    private final AtomicBoolean refused = new AtomicBoolean();
-    private final DeliveryWindow withoutAck = new WithoutAck();
+    private final NodeUnackedLimit nodeLimit;
+    private final AtomicInteger unacked = new AtomicInteger();
+    private final AtomicBoolean hasWaiters = new AtomicBoolean();
+    private final DeliveryWindow autoAckWindow = new AutoAckWindow();
 
     /// 0: no limit.
     private volatile int limit;
 
     /// Whose turn it is to take what room there is; `null`: that of all.
-    private volatile @Nullable Share turn;
+    private volatile @Nullable ConsumerShare reservedFor;
 
-    ChannelWindow(ConnectionWindow connection, DeliveriesInHand inHand) {
+    ChannelWindow(ConnectionWindow connection, NodeUnackedLimit nodeLimit) {
         this.connection = connection;
-        this.inHand = inHand;
+        this.nodeLimit = nodeLimit;
     }
 
     @Override
     public boolean tryAcquire(int bytes) {
-        if (!take()) {
-            refuse();
-            if (!take()) {
+        if (!acquire()) {
+            registerWaiter();
+            if (!acquire()) {
                 return false;
             }
         }
         if (connection.tryAcquire(bytes)) {
             return true;
         }
-        change(-1);
+        adjust(-1);
         return false;
     }
 
     @Override
     public boolean hasCapacity() {
-        if (!mayTake(unsettled.get())) {
-            refuse();
-            if (!mayTake(unsettled.get())) {
+        if (!canAcquire(unacked.get())) {
+            registerWaiter();
+            if (!canAcquire(unacked.get())) {
                 return false;
             }
         }
         return connection.hasCapacity();
     }
 
-    private boolean mayTake(int present) {
-        int most = limit;
-        return present >= 0 && (most == 0 || present < most) && !isTooMuch(present);
+    private boolean canAcquire(int current) {
+        int max = limit;
+        return current >= 0 && (max == 0 || current < max) && !exceedsNodeLimit(current);
     }
 
     /// Room that comes between this and the next try is seen by one of the two sides.
-    private void refuse() {
-        refused.set(true);
-        if (inHand.full()) {
-            inHand.await(this);
+    private void registerWaiter() {
+        hasWaiters.set(true);
+        if (nodeLimit.isFull()) {
+            nodeLimit.addWaiter(this);
         }
     }
 
     /// The window as one consumer sees it: others do not take the room while it [has its turn][#turnOf].
-    final class Share implements DeliveryWindow {
+    final class ConsumerShare implements DeliveryWindow {
 
         /// There was no room for it since it took some, or had its turn.
-        private volatile boolean waits;
+        private volatile boolean waiting;
 
         @Override
         public boolean tryAcquire(int bytes) {
-            boolean taken = mayTry() && ChannelWindow.this.tryAcquire(bytes);
-            waits = !taken;
+            boolean taken = isEligible() && ChannelWindow.this.tryAcquire(bytes);
+            waiting = !taken;
             return taken;
         }
 
         @Override
         public boolean hasCapacity() {
-            boolean room = mayTry() && ChannelWindow.this.hasCapacity();
+            boolean room = isEligible() && ChannelWindow.this.hasCapacity();
             if (!room) {
-                waits = true;
+                waiting = true;
             }
             return room;
         }
 
-        private boolean mayTry() {
-            Share now = turn;
-            return now == null || now == this;
+        private boolean isEligible() {
+            ConsumerShare holder = reservedFor;
+            return holder == null || holder == this;
         }
 
         @Override
@@ -102,47 +102,47 @@ final class ChannelWindow implements DeliveryWindow {
             ChannelWindow.this.release(bytes);
         }
 
-        boolean waits() {
-            return waits;
+        boolean isWaiting() {
+            return waiting;
         }
     }
 
-    Share share() {
-        return new Share();
+    ConsumerShare newShare() {
+        return new ConsumerShare();
     }
 
     /// Nobody else takes room from here on. Whoever ends that tells all others: they may have tried meanwhile.
     ///
     /// @param one `null`: everybody may
-    void turnOf(@Nullable Share one) {
-        if (one != null) {
-            one.waits = false;
+    void reserveFor(@Nullable ConsumerShare share) {
+        if (share != null) {
+            share.waiting = false;
         }
-        turn = one;
+        reservedFor = share;
     }
 
     /// For consumers that do not acknowledge: they wait while the channel holds its most, and add nothing to it.
-    DeliveryWindow withoutAck() {
-        return withoutAck;
+    DeliveryWindow autoAckWindow() {
+        return autoAckWindow;
     }
 
-    private final class WithoutAck implements DeliveryWindow {
+    private final class AutoAckWindow implements DeliveryWindow {
         @Override
         public boolean tryAcquire(int bytes) {
-            return !stays() && connection.tryAcquire(bytes);
+            return !mustWait() && connection.tryAcquire(bytes);
         }
 
         @Override
         public boolean hasCapacity() {
-            return !stays() && connection.hasCapacity();
+            return !mustWait() && connection.hasCapacity();
         }
 
         /// Whether the channel holds its most.
-        private boolean stays() {
+        private boolean mustWait() {
             if (!isFull()) {
                 return false;
             }
-            refused.set(true);
+            hasWaiters.set(true);
             return isFull();
         }
 
@@ -153,83 +153,83 @@ final class ChannelWindow implements DeliveryWindow {
     }
 
     private boolean isFull() {
-        int most = limit;
-        return most != 0 && unsettled.get() >= most;
+        int max = limit;
+        return max != 0 && unacked.get() >= max;
     }
 
-    private boolean take() {
-        int present = unsettled.get();
-        while (mayTake(present)) {
-            if (unsettled.compareAndSet(present, present + 1)) {
-                count(present, present + 1);
+    private boolean acquire() {
+        int current = unacked.get();
+        while (canAcquire(current)) {
+            if (unacked.compareAndSet(current, current + 1)) {
+                updateNodeCount(current, current + 1);
                 return true;
             }
-            present = unsettled.get();
+            current = unacked.get();
         }
         return false;
     }
 
     /// Whether the node has too many in hand and this channel its share.
-    private boolean isTooMuch(int present) {
-        return present >= DeliveriesInHand.LEAST && inHand.full();
+    private boolean exceedsNodeLimit(int current) {
+        return current >= NodeUnackedLimit.MIN_PER_CHANNEL && nodeLimit.isFull();
     }
 
-    private void change(int deliveries) {
-        int before = unsettled.getAndAdd(deliveries);
-        count(before, before + deliveries);
+    private void adjust(int deliveries) {
+        int before = unacked.getAndAdd(deliveries);
+        updateNodeCount(before, before + deliveries);
     }
 
     /// Each change is counted by who made it, so all of them add up whatever their order.
-    private void count(int before, int after) {
+    private void updateNodeCount(int before, int after) {
         long steps = steps(after) - steps(before);
         if (steps != 0) {
-            inHand.add(steps * DeliveriesInHand.STEP);
+            nodeLimit.add(steps * NodeUnackedLimit.STEP);
         }
     }
 
     private static long steps(int deliveries) {
-        return Math.max(0, deliveries) / DeliveriesInHand.STEP;
+        return Math.max(0, deliveries) / NodeUnackedLimit.STEP;
     }
 
     /// The channel ends: it gets nothing more, and what it has goes back.
-    void end() {
-        int before = unsettled.getAndSet(ENDED);
-        inHand.forget(this);
-        count(before, 0);
+    void close() {
+        int before = unacked.getAndSet(CLOSED);
+        nodeLimit.removeWaiter(this);
+        updateNodeCount(before, 0);
     }
 
     @Override
     public void release(int bytes) {
-        change(-1);
+        adjust(-1);
         connection.release(bytes);
-        open();
+        wakeWaiters();
     }
 
     /// There is room again: whoever was refused tries again.
-    void open() {
-        if (refused.compareAndSet(true, false)) {
-            connection.open();
+    void wakeWaiters() {
+        if (hasWaiters.compareAndSet(true, false)) {
+            connection.wakeWaiters();
         }
     }
 
     /// @return whether somebody waits for the room that this made
-    boolean settled(int deliveries) {
-        change(-deliveries);
-        if (refused.get() && isTooMuch(unsettled.get())) {
+    boolean onSettled(int deliveries) {
+        adjust(-deliveries);
+        if (hasWaiters.get() && exceedsNodeLimit(unacked.get())) {
             // Its consumers need not ask with each acknowledgement.
-            inHand.await(this);
-            if (isTooMuch(unsettled.get())) {
+            nodeLimit.addWaiter(this);
+            if (exceedsNodeLimit(unacked.get())) {
                 return false;
             }
         }
-        return refused.compareAndSet(true, false);
+        return hasWaiters.compareAndSet(true, false);
     }
 
     /// @param most 0: no limit
     /// @return whether somebody may wait for the room that this made
-    boolean limit(int most) {
-        limit = most;
-        return refused.compareAndSet(true, false);
+    boolean limit(int max) {
+        limit = max;
+        return hasWaiters.compareAndSet(true, false);
     }
 
     int limit() {

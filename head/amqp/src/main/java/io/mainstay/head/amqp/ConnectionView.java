@@ -1,6 +1,6 @@
 package io.mainstay.head.amqp;
 
-import io.mainstay.head.amqp.Handshake.Peer;
+import io.mainstay.head.amqp.AmqpHandshake.Peer;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
@@ -34,28 +34,28 @@ final class ConnectionView implements ClientConnection {
         this.id = id;
         this.connection = connection;
         this.peer = peer;
-        this.remote = inet(connection.wire().context().channel().remoteAddress());
-        this.local = inet(connection.wire().context().channel().localAddress());
+        this.remote = toInetAddress(connection.transport().context().channel().remoteAddress());
+        this.local = toInetAddress(connection.transport().context().channel().localAddress());
     }
 
     /// A socket that broke has no address.
-    private static InetSocketAddress inet(SocketAddress address) {
+    private static InetSocketAddress toInetAddress(SocketAddress address) {
         return address instanceof InetSocketAddress inet
                 ? inet
                 : InetSocketAddress.createUnresolved("unknown", 0);
     }
 
-    void channels(List<AmqpChannel> present) {
-        channels = present;
+    void channels(List<AmqpChannel> current) {
+        channels = current;
     }
 
-    void blocked(boolean now) {
-        blocked = now;
+    void setBlocked(boolean value) {
+        blocked = value;
     }
 
     /// Its publishes wait for the consumers of a queue.
-    void flow(boolean now) {
-        flow = now;
+    void setFlow(boolean value) {
+        flow = value;
     }
 
     private String state() {
@@ -115,23 +115,23 @@ final class ConnectionView implements ClientConnection {
     public void close(String reason) {
         closing = true;
         try {
-            connection.onLoop(
+            connection.runOnEventLoop(
                     () ->
                             connection.close(
                                     ReplyCode.CONNECTION_FORCED,
                                     "CONNECTION_FORCED - " + reason,
                                     0));
-        } catch (RejectedExecutionException ended) {
+        } catch (RejectedExecutionException e) {
             LOG.debug("The event loop ended before {} was closed", id);
         }
     }
 
     @Override
     public void closeChannel(int number, String reason) {
-        connection.onLoop(
+        connection.runOnEventLoop(
                 () -> {
                     if (channels.stream().anyMatch(open -> open.number() == number)) {
-                        connection.failed(
+                        connection.fail(
                                 number,
                                 0,
                                 new AmqpException(

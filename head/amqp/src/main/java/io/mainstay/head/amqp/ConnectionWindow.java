@@ -9,36 +9,36 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ConnectionWindow implements DeliveryWindow {
 
     private final AtomicLong used = new AtomicLong();
-    private final AtomicBoolean refused = new AtomicBoolean();
-    private final Runnable opened;
+    private final AtomicBoolean hasWaiters = new AtomicBoolean();
+    private final Runnable onOpened;
 
     /// @param opened runs on any thread when there is room again after somebody was refused
-    ConnectionWindow(Runnable opened) {
-        this.opened = opened;
+    ConnectionWindow(Runnable onOpened) {
+        this.onOpened = onOpened;
     }
 
     static long cost(int bodyBytes) {
-        return (long) bodyBytes + AmqpLimits.DELIVERY_BYTES;
+        return (long) bodyBytes + AmqpLimits.DELIVERY_OVERHEAD_BYTES;
     }
 
     @Override
     public boolean tryAcquire(int bytes) {
-        if (take(bytes)) {
+        if (acquire(bytes)) {
             return true;
         }
         // Room that comes between these two tries is seen by one of the two sides.
-        refused.set(true);
-        return take(bytes);
+        hasWaiters.set(true);
+        return acquire(bytes);
     }
 
     /// One delivery may overshoot: a message that is larger than the window must pass as well.
-    private boolean take(int bytes) {
-        long present = used.get();
-        while (present < AmqpLimits.UNWRITTEN_BYTES) {
-            if (used.compareAndSet(present, present + cost(bytes))) {
+    private boolean acquire(int bytes) {
+        long current = used.get();
+        while (current < AmqpLimits.UNWRITTEN_BYTES) {
+            if (used.compareAndSet(current, current + cost(bytes))) {
                 return true;
             }
-            present = used.get();
+            current = used.get();
         }
         return false;
     }
@@ -48,25 +48,25 @@ final class ConnectionWindow implements DeliveryWindow {
         if (used.get() < AmqpLimits.UNWRITTEN_BYTES) {
             return true;
         }
-        refused.set(true);
+        hasWaiters.set(true);
         return used.get() < AmqpLimits.UNWRITTEN_BYTES;
     }
 
     @Override
     public void release(int bytes) {
-        written(cost(bytes));
+        onWritten(cost(bytes));
     }
 
     /// Deliveries of that [#cost] are written.
-    void written(long cost) {
+    void onWritten(long cost) {
         if (used.addAndGet(-cost) < AmqpLimits.UNWRITTEN_BYTES / 2
-                && refused.compareAndSet(true, false)) {
-            open();
+                && hasWaiters.compareAndSet(true, false)) {
+            wakeWaiters();
         }
     }
 
     /// Lets everybody try again.
-    void open() {
-        opened.run();
+    void wakeWaiters() {
+        onOpened.run();
     }
 }

@@ -22,7 +22,7 @@ final class ConsumerArguments {
     private static final Pattern INTERVAL = Pattern.compile("([0-9]{1,9})([YMDhms])");
 
     /// Beyond any clock, and far from an overflow in milliseconds.
-    private static final long MOST_SECONDS = Long.MAX_VALUE / 1_000_000;
+    private static final long MAX_SECONDS = Long.MAX_VALUE / 1_000_000;
 
     private ConsumerArguments() {}
 
@@ -31,7 +31,7 @@ final class ConsumerArguments {
         if (value == null) {
             return 0;
         }
-        Long number = number(value);
+        Long number = toLong(value);
         if (number == null) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
@@ -49,7 +49,7 @@ final class ConsumerArguments {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
                     "invalid arg '%s' for %s: {unacceptable_type,%s}"
-                            .formatted(FAILOVER, Names.shown(queue), FieldTypeNames.name(value)));
+                            .formatted(FAILOVER, AmqpResourceNames.describe(queue), FieldTypeNames.name(value)));
         }
     }
 
@@ -59,20 +59,20 @@ final class ConsumerArguments {
         if (queue.type() != QueueView.Type.STREAM) {
             return;
         }
-        String shown = Names.shown(queue);
+        String description = AmqpResourceNames.describe(queue);
         if (arguments.get(PRIORITY) != null) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
                     "invalid arg '%s' for %s of queue type rabbit_stream_queue"
-                            .formatted(PRIORITY, shown));
+                            .formatted(PRIORITY, description));
         }
         if (prefetch == 0) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
-                    "consumer prefetch count is not set for '%s'".formatted(shown));
+                    "consumer prefetch count is not set for '%s'".formatted(description));
         }
         if (autoAck) {
-            throw Names.notOfStreams("automatic acknowledgement", queue);
+            throw AmqpResourceNames.unsupportedByStreams("automatic acknowledgement", queue);
         }
     }
 
@@ -89,20 +89,20 @@ final class ConsumerArguments {
                 switch (value) {
                     case String text -> offset(text, nowMs);
                     case FieldValue.Timestamp(long seconds) ->
-                            new StreamOffset.Since(Math.clamp(seconds, 0, MOST_SECONDS) * 1_000);
+                            new StreamOffset.Since(Math.clamp(seconds, 0, MAX_SECONDS) * 1_000);
                     default -> {
-                        Long number = number(value);
+                        Long number = toLong(value);
                         yield number == null ? null : new StreamOffset.At(number);
                     }
                 };
         if (offset == null) {
-            String wrong =
+            String problem =
                     value instanceof String text
                             ? "{invalid_stream_offset_arg,{longstr,<<\"%s\">>}}".formatted(text)
                             : "allowed are first, last, next, an offset, a timestamp, or an interval such as 2h";
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
-                    "invalid arg '%s' for %s: %s".formatted(OFFSET, Names.shown(queue), wrong));
+                    "invalid arg '%s' for %s: %s".formatted(OFFSET, AmqpResourceNames.describe(queue), problem));
         }
         return offset;
     }
@@ -118,7 +118,7 @@ final class ConsumerArguments {
                     yield null;
                 }
                 long seconds = Long.parseLong(interval.group(1)) * unitSeconds(interval.group(2));
-                long ms = Math.min(seconds, MOST_SECONDS) * 1000;
+                long ms = Math.min(seconds, MAX_SECONDS) * 1000;
                 yield new StreamOffset.Since(Math.max(0, nowMs - ms));
             }
         };
@@ -135,7 +135,7 @@ final class ConsumerArguments {
         };
     }
 
-    private static @Nullable Long number(Object value) {
+    private static @Nullable Long toLong(Object value) {
         return switch (value) {
             case Byte n -> n.longValue();
             case Short n -> n.longValue();

@@ -2,8 +2,8 @@ package io.mainstay.head.amqp;
 
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.FrameType;
-import io.mainstay.head.amqp.wire.Method;
-import io.mainstay.head.amqp.wire.Method.BasicPublish;
+import io.mainstay.head.amqp.wire.AmqpMethod;
+import io.mainstay.head.amqp.wire.AmqpMethod.BasicPublish;
 import io.mainstay.head.amqp.wire.MethodDecoder;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
@@ -24,49 +24,49 @@ final class ContentAssembler {
     private static final int HEADER_BYTES = 12;
 
     private final int messageMaxBytes;
-    private final HalfMessages half;
+    private final PartialMessageBudget budget;
     private @Nullable BasicPublish publish;
-    private @Nullable Content content;
-    private int held;
+    private @Nullable AmqpContent content;
+    private int reservedBytes;
 
-    ContentAssembler(int messageMaxBytes, HalfMessages half) {
+    ContentAssembler(int messageMaxBytes, PartialMessageBudget budget) {
         this.messageMaxBytes = messageMaxBytes;
-        this.half = half;
+        this.budget = budget;
     }
 
     /// @param payload not kept, but for slices that are retained
     /// @return the command that is whole now, or `null` if more must come
     /// @throws AmqpException 505 if the frame is not what must come next, 406 if the message is too large
-    @Nullable Command frame(int type, ByteBuf payload) throws AmqpException {
+    @Nullable AmqpCommand onFrame(int type, ByteBuf payload) throws AmqpException {
         return switch (type) {
-            case FrameType.METHOD -> method(payload);
-            case FrameType.HEADER -> header(payload);
-            default -> body(payload);
+            case FrameType.METHOD -> onMethodFrame(payload);
+            case FrameType.HEADER -> onHeaderFrame(payload);
+            default -> onBodyFrame(payload);
         };
     }
 
-    private @Nullable Command method(ByteBuf payload) throws AmqpException {
+    private @Nullable AmqpCommand onMethodFrame(ByteBuf payload) throws AmqpException {
         if (content != null) {
-            throw unexpected("expected content body, got non content body frame instead");
+            throw unexpectedFrame("expected content body, got non content body frame instead");
         }
         if (publish != null) {
-            throw unexpected(
+            throw unexpectedFrame(
                     "expected content header for class 60, got non content header frame instead");
         }
         var bytes = payload.nioBuffer();
         int id = MethodDecoder.id(bytes);
-        Method method = MethodDecoder.decode(bytes);
-        if (method instanceof BasicPublish began) {
-            publish = began;
+        AmqpMethod method = MethodDecoder.decode(bytes);
+        if (method instanceof BasicPublish started) {
+            publish = started;
             return null;
         }
-        return new Command(id, method, null, payload.readableBytes());
+        return new AmqpCommand(id, method, null, payload.readableBytes());
     }
 
-    private @Nullable Command header(ByteBuf payload) throws AmqpException {
-        BasicPublish began = publish;
-        if (began == null || content != null) {
-            throw unexpected(
+    private @Nullable AmqpCommand onHeaderFrame(ByteBuf payload) throws AmqpException {
+        BasicPublish started = publish;
+        if (started == null || content != null) {
+            throw unexpectedFrame(
                     content == null
                             ? "expected method frame, got content header frame instead"
                             : "expected content body, got non content body frame instead");
@@ -80,7 +80,7 @@ final class ContentAssembler {
         int at = payload.readerIndex();
         int classId = payload.getUnsignedShort(at);
         if (classId != CLASS_BASIC) {
-            throw unexpected(
+            throw unexpectedFrame(
                     "expected content header for class 60, got one for class %s instead"
                             .formatted(classId));
         }
@@ -94,51 +94,51 @@ final class ContentAssembler {
         ByteBuf head =
                 payload.retainedSlice(at + HEADER_BYTES, payload.readableBytes() - HEADER_BYTES);
         try {
-            content = new Content(began, MessageProperties.of(head.nioBuffer()), head, (int) size);
-        } catch (FieldTableException unreadable) {
+            content = new AmqpContent(started, MessageProperties.of(head.nioBuffer()), head, (int) size);
+        } catch (FieldTableException e) {
             head.release();
             throw new AmqpException(
-                    ReplyCode.SYNTAX_ERROR, "content header: " + unreadable.getMessage());
+                    ReplyCode.SYNTAX_ERROR, "content header: " + e.getMessage());
         }
         if (size == 0) {
-            return whole(content);
+            return complete(content);
         }
-        hold(head.readableBytes());
+        reserve(head.readableBytes());
         return null;
     }
 
-    private @Nullable Command body(ByteBuf payload) throws AmqpException {
-        Content begun = content;
-        if (begun == null) {
-            throw unexpected(
+    private @Nullable AmqpCommand onBodyFrame(ByteBuf payload) throws AmqpException {
+        AmqpContent partial = content;
+        if (partial == null) {
+            throw unexpectedFrame(
                     publish == null
                             ? "expected method frame, got content body frame instead"
                             : "expected content header for class 60, got non content header frame instead");
         }
         int bytes = payload.readableBytes();
-        if (bytes > begun.missing()) {
-            throw unexpected(
+        if (bytes > partial.missingBytes()) {
+            throw unexpectedFrame(
                     "a content body has %s bytes more than its header says"
-                            .formatted(bytes - begun.missing()));
+                            .formatted(bytes - partial.missingBytes()));
         }
-        if (bytes < begun.missing()) {
-            hold(bytes);
+        if (bytes < partial.missingBytes()) {
+            reserve(bytes);
         }
-        begun.add(payload);
-        return begun.missing() == 0 ? whole(begun) : null;
+        partial.add(payload);
+        return partial.missingBytes() == 0 ? complete(partial) : null;
     }
 
-    private void hold(int bytes) throws AmqpException {
-        half.take(bytes);
-        held += bytes;
+    private void reserve(int bytes) throws AmqpException {
+        budget.reserve(bytes);
+        reservedBytes += bytes;
     }
 
-    private Command whole(Content done) {
+    private AmqpCommand complete(AmqpContent finished) {
         content = null;
         publish = null;
-        half.giveBack(held);
-        held = 0;
-        return new Command(MethodId.BASIC_PUBLISH, done.publish(), done, done.heldBytes());
+        budget.release(reservedBytes);
+        reservedBytes = 0;
+        return new AmqpCommand(MethodId.BASIC_PUBLISH, finished.publish(), finished, finished.retainedBytes());
     }
 
     /// Forgets what is half here.
@@ -148,11 +148,11 @@ final class ContentAssembler {
         }
         content = null;
         publish = null;
-        half.giveBack(held);
-        held = 0;
+        budget.release(reservedBytes);
+        reservedBytes = 0;
     }
 
-    private static AmqpException unexpected(String sentence) {
-        return new AmqpException(ReplyCode.UNEXPECTED_FRAME, sentence);
+    private static AmqpException unexpectedFrame(String message) {
+        return new AmqpException(ReplyCode.UNEXPECTED_FRAME, message);
     }
 }

@@ -22,17 +22,17 @@ final class DeliveryProperties {
             case QUORUM ->
                     delivery.returns() == 0
                             ? stored
-                            : with(stored, DELIVERY_COUNT, delivery.returns());
-            case STREAM -> with(stored, STREAM_OFFSET, delivery.sequence());
+                            : withHeader(stored, DELIVERY_COUNT, delivery.returns());
+            case STREAM -> withHeader(stored, STREAM_OFFSET, delivery.sequence());
         };
     }
 
-    private static ByteBuffer with(ByteBuffer stored, String header, long value) {
+    private static ByteBuffer withHeader(ByteBuffer stored, String header, long value) {
         try {
             return MessageProperties.of(stored).withHeader(header, value).bytes();
-        } catch (FieldTableException impossible) {
+        } catch (FieldTableException e) {
             throw new IllegalStateException(
-                    "properties were checked when they were published", impossible);
+                    "properties were checked when they were published", e);
         }
     }
 }

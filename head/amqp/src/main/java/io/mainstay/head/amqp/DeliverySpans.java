@@ -21,7 +21,7 @@ final class DeliverySpans {
 
     /// @param method see [MessageTraces#deliver]
     /// @param autoAck it is settled already
-    void handedOut(QueueView queue, Delivery delivery, String method, long tag, boolean autoAck) {
+    void onDelivered(QueueView queue, Delivery delivery, String method, long tag, boolean autoAck) {
         MessageSpan span = traces.startDelivery(queue, delivery, method, tag);
         if (span == null) {
             return;
@@ -33,7 +33,7 @@ final class DeliverySpans {
         }
     }
 
-    void settled(long tag, Settlement settlement) {
+    void onSettled(long tag, Settlement settlement) {
         MessageSpan span = unsettled.remove(tag);
         if (span != null) {
             span.end(
@@ -46,7 +46,7 @@ final class DeliverySpans {
     }
 
     /// The channel ends: what it has not settled goes back.
-    void end() {
+    void onChannelClosed() {
         unsettled.values().forEach(span -> span.end(Outcome.REQUEUED));
         unsettled.clear();
     }

@@ -1,7 +1,7 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.head.amqp.wire.AmqpException;
-import io.mainstay.head.amqp.wire.Method;
+import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.TopologyChange;
@@ -17,26 +17,26 @@ final class ExchangeMethods {
         this.channel = channel;
     }
 
-    void declare(Method.ExchangeDeclare declare) throws AmqpException {
-        String name = Names.clean(declare.exchange());
+    void declare(AmqpMethod.ExchangeDeclare declare) throws AmqpException {
+        String name = AmqpResourceNames.stripLineBreaks(declare.exchange());
         VhostView vhost = channel.connection().vhost();
         if (declare.passive()) {
-            Names.notDefault(name);
-            Names.exchange(vhost, name);
-            ok(declare.noWait(), MethodId.EXCHANGE_DECLARE_OK);
+            AmqpResourceNames.checkNotDefaultExchange(name);
+            AmqpResourceNames.requireExchange(vhost, name);
+            sendOk(declare.noWait(), MethodId.EXCHANGE_DECLARE_OK);
             return;
         }
-        Names.notDefault(name);
-        Rights rights = channel.connection().rights();
-        rights.exchange(Operation.CONFIGURE, name);
+        AmqpResourceNames.checkNotDefaultExchange(name);
+        AmqpAuthorizer authorizer = channel.connection().authorizer();
+        authorizer.checkExchange(Operation.CONFIGURE, name);
         if (declare.arguments().get("alternate-exchange") instanceof String alternate) {
-            rights.exchange(Operation.READ, name);
-            rights.exchange(Operation.WRITE, alternate);
+            authorizer.checkExchange(Operation.READ, name);
+            authorizer.checkExchange(Operation.WRITE, alternate);
         }
         if (vhost.exchange(name) == null) {
-            Names.notReserved("exchange", name);
+            AmqpResourceNames.checkNotReserved("exchange", name);
         }
-        channel.change(
+        channel.changeTopology(
                 MethodId.EXCHANGE_DECLARE,
                 new TopologyChange.DeclareExchange(
                         vhost.name(),
@@ -46,28 +46,28 @@ final class ExchangeMethods {
                         declare.autoDelete(),
                         declare.internal(),
                         declare.arguments()),
-                done -> ok(declare.noWait(), MethodId.EXCHANGE_DECLARE_OK));
+                done -> sendOk(declare.noWait(), MethodId.EXCHANGE_DECLARE_OK));
     }
 
-    void delete(Method.ExchangeDelete delete) throws AmqpException {
-        String name = Names.clean(delete.exchange());
-        Names.notDefault(name);
+    void delete(AmqpMethod.ExchangeDelete delete) throws AmqpException {
+        String name = AmqpResourceNames.stripLineBreaks(delete.exchange());
+        AmqpResourceNames.checkNotDefaultExchange(name);
         VhostView vhost = channel.connection().vhost();
-        Names.notSystem(vhost, name);
-        channel.connection().rights().exchange(Operation.CONFIGURE, name);
+        AmqpResourceNames.checkNotSystemExchange(vhost, name);
+        channel.connection().authorizer().checkExchange(Operation.CONFIGURE, name);
         if (vhost.exchange(name) == null) {
-            ok(delete.noWait(), MethodId.EXCHANGE_DELETE_OK);
+            sendOk(delete.noWait(), MethodId.EXCHANGE_DELETE_OK);
             return;
         }
-        channel.change(
+        channel.changeTopology(
                 MethodId.EXCHANGE_DELETE,
                 new TopologyChange.DeleteExchange(vhost.name(), name, delete.ifUnused()),
-                done -> ok(delete.noWait(), MethodId.EXCHANGE_DELETE_OK));
+                done -> sendOk(delete.noWait(), MethodId.EXCHANGE_DELETE_OK));
     }
 
-    void bind(Method.ExchangeBind bind) throws AmqpException {
-        String vhost = checked(bind.destination(), bind.source(), bind.routingKey());
-        channel.change(
+    void bind(AmqpMethod.ExchangeBind bind) throws AmqpException {
+        String vhost = checkBinding(bind.destination(), bind.source(), bind.routingKey());
+        channel.changeTopology(
                 MethodId.EXCHANGE_BIND,
                 new TopologyChange.Bind(
                         vhost,
@@ -76,18 +76,18 @@ final class ExchangeMethods {
                         true,
                         bind.routingKey(),
                         bind.arguments()),
-                done -> ok(bind.noWait(), MethodId.EXCHANGE_BIND_OK));
+                done -> sendOk(bind.noWait(), MethodId.EXCHANGE_BIND_OK));
     }
 
     /// What is not bound, or not there at all, is unbound, as with queues.
-    void unbind(Method.ExchangeUnbind unbind) throws AmqpException {
+    void unbind(AmqpMethod.ExchangeUnbind unbind) throws AmqpException {
         VhostView vhost = channel.connection().vhost();
         ExchangeView source = vhost.exchange(unbind.source());
-        Rights rights = mayBind(unbind.destination(), unbind.source());
+        AmqpAuthorizer authorizer = checkBindPermissions(unbind.destination(), unbind.source());
         if (source != null && vhost.exchange(unbind.destination()) != null) {
-            rights.topic(Operation.READ, source, unbind.routingKey());
+            authorizer.checkTopic(Operation.READ, source, unbind.routingKey());
         }
-        channel.change(
+        channel.changeTopology(
                 MethodId.EXCHANGE_UNBIND,
                 new TopologyChange.Unbind(
                         vhost.name(),
@@ -96,32 +96,32 @@ final class ExchangeMethods {
                         true,
                         unbind.routingKey(),
                         unbind.arguments()),
-                done -> ok(unbind.noWait(), MethodId.EXCHANGE_UNBIND_OK));
+                done -> sendOk(unbind.noWait(), MethodId.EXCHANGE_UNBIND_OK));
     }
 
     /// @return the virtual host
-    private String checked(String destination, String source, String routingKey)
+    private String checkBinding(String destination, String source, String routingKey)
             throws AmqpException {
-        Rights rights = mayBind(destination, source);
+        AmqpAuthorizer authorizer = checkBindPermissions(destination, source);
         VhostView vhost = channel.connection().vhost();
-        ExchangeView exchange = Names.exchange(vhost, source);
-        Names.exchange(vhost, destination);
-        rights.topic(Operation.READ, exchange, routingKey);
+        ExchangeView exchange = AmqpResourceNames.requireExchange(vhost, source);
+        AmqpResourceNames.requireExchange(vhost, destination);
+        authorizer.checkTopic(Operation.READ, exchange, routingKey);
         return vhost.name();
     }
 
-    private Rights mayBind(String destination, String source) throws AmqpException {
-        Names.notDefault(destination);
-        Names.notDefault(source);
-        Rights rights = channel.connection().rights();
-        rights.exchange(Operation.WRITE, destination);
-        rights.exchange(Operation.READ, source);
-        return rights;
+    private AmqpAuthorizer checkBindPermissions(String destination, String source) throws AmqpException {
+        AmqpResourceNames.checkNotDefaultExchange(destination);
+        AmqpResourceNames.checkNotDefaultExchange(source);
+        AmqpAuthorizer authorizer = channel.connection().authorizer();
+        authorizer.checkExchange(Operation.WRITE, destination);
+        authorizer.checkExchange(Operation.READ, source);
+        return authorizer;
     }
 
-    private void ok(boolean noWait, int id) {
+    private void sendOk(boolean noWait, int id) {
         if (!noWait) {
-            channel.out().bare(channel.number(), id);
+            channel.out().emptyMethod(channel.number(), id);
         }
     }
 }

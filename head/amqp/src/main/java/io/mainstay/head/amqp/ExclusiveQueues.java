@@ -8,15 +8,15 @@ import io.mainstay.messaging.api.QueueView;
 final class ExclusiveQueues {
 
     private final String connectionId;
-    private final TopologyCalls topology;
+    private final AmqpTopologyCalls topology;
 
-    ExclusiveQueues(String connectionId, TopologyCalls topology) {
+    ExclusiveQueues(String connectionId, AmqpTopologyCalls topology) {
         this.connectionId = connectionId;
         this.topology = topology;
     }
 
     /// @throws AmqpException 405 if the queue belongs to another connection
-    void check(QueueView queue) throws AmqpException {
+    void checkOwner(QueueView queue) throws AmqpException {
         if (queue.isExclusive() && !queue.owner().equals(connectionId)) {
             throw new AmqpException(
                     ReplyCode.RESOURCE_LOCKED,
@@ -30,6 +30,6 @@ final class ExclusiveQueues {
     ///
     /// @param done runs when all are gone
     void deleteAll(Runnable done) {
-        topology.closed(connectionId, done);
+        topology.onConnectionClosed(connectionId, done);
     }
 }

@@ -17,7 +17,7 @@ final class PublishSpans {
 
     private final MessageSpanFactory traces;
     private final String vhost;
-    private final Set<MessageSpan> unanswered = new HashSet<>();
+    private final Set<MessageSpan> pending = new HashSet<>();
 
     PublishSpans(MessageSpanFactory traces, String vhost) {
         this.traces = traces;
@@ -25,19 +25,19 @@ final class PublishSpans {
     }
 
     /// A message is to be published: it has a span from here on, if it is traced.
-    void begin(Content content) {
+    void begin(AmqpContent content) {
         content.span(traces.startPublish(vhost, content));
     }
 
     /// The message was refused.
-    static void refused(Content content, AmqpException why) {
+    static void onRejected(AmqpContent content, AmqpException error) {
         MessageSpan span = content.span();
         if (span != null) {
-            span.fail(why.code().name(), why.replyText());
+            span.fail(error.code().name(), error.replyText());
         }
     }
 
-    static void end(Content content, Outcome outcome) {
+    static void end(AmqpContent content, Outcome outcome) {
         MessageSpan span = content.span();
         if (span != null) {
             span.end(outcome);
@@ -45,9 +45,9 @@ final class PublishSpans {
     }
 
     /// The transaction of the message was committed, or failed.
-    static void committed(Content content, boolean done) {
+    static void onCommitCompleted(AmqpContent content, boolean success) {
         MessageSpan span = content.span();
-        if (span != null && done) {
+        if (span != null && success) {
             span.end(Outcome.CONFIRMED);
         } else if (span != null) {
             span.fail("COMMIT_FAILED", "partial tx completion");
@@ -55,20 +55,20 @@ final class PublishSpans {
     }
 
     /// Who is told of the answer: `listener`, and the span before it if there is one.
-    PublishListener answered(@Nullable MessageSpan span, int queues, PublishListener listener) {
+    PublishListener wrapListener(@Nullable MessageSpan span, int queues, PublishListener listener) {
         if (span == null) {
             return listener;
         }
         span.recordQueueCount(queues);
-        unanswered.add(span);
+        pending.add(span);
         return (sequence, outcome) -> {
-            unanswered.remove(span);
-            tell(span, outcome);
+            pending.remove(span);
+            endWithOutcome(span, outcome);
             listener.onPublishOutcome(sequence, outcome);
         };
     }
 
-    private static void tell(MessageSpan span, PublishOutcome outcome) {
+    private static void endWithOutcome(MessageSpan span, PublishOutcome outcome) {
         switch (outcome) {
             case CONFIRMED -> span.end(Outcome.CONFIRMED);
             case REJECTED -> span.fail("QUEUE_FULL", "a queue is full and refuses messages");
@@ -78,8 +78,8 @@ final class PublishSpans {
 
     /// The channel ends, perhaps with its connection: then nothing is answered any more.
     void end() {
-        unanswered.forEach(
+        pending.forEach(
                 span -> span.fail("CHANNEL_CLOSED", "the channel ended before the confirm"));
-        unanswered.clear();
+        pending.clear();
     }
 }

@@ -2,7 +2,7 @@ package io.mainstay.head.amqp;
 
 import io.mainstay.common.Check;
 import io.mainstay.head.amqp.wire.AmqpException;
-import io.mainstay.head.amqp.wire.Method;
+import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.ExchangeView;
@@ -21,7 +21,7 @@ import io.mainstay.platform.Secrets;
 /// The class queue. Event loop only.
 final class QueueMethods {
 
-    private static final String GENERATED = "amq.gen-";
+    private static final String GENERATED_NAME_PREFIX = "amq.gen-";
 
     private final AmqpChannel channel;
 
@@ -32,48 +32,48 @@ final class QueueMethods {
         this.channel = channel;
     }
 
-    void declare(Method.QueueDeclare declare) throws AmqpException {
-        String name = Names.clean(declare.queue());
+    void declare(AmqpMethod.QueueDeclare declare) throws AmqpException {
+        String name = AmqpResourceNames.stripLineBreaks(declare.queue());
         if (declare.passive()) {
             declarePassive(name, declare.noWait());
             return;
         }
         boolean generated = name.isEmpty();
         if (generated) {
-            notServerNamed(declare.arguments());
+            checkServerNamedAllowed(declare.arguments());
         }
-        String full = generated ? GENERATED + Secrets.text(16) : name;
-        RunningConnection connection = channel.connection();
+        String queueName = generated ? GENERATED_NAME_PREFIX + Secrets.text(16) : name;
+        AmqpOpenConnection connection = channel.connection();
         VhostView vhost = connection.vhost();
-        Rights rights = connection.rights();
-        rights.queue(Operation.CONFIGURE, full);
+        AmqpAuthorizer authorizer = connection.authorizer();
+        authorizer.checkQueue(Operation.CONFIGURE, queueName);
         connection.shared().messaging().traffic().increment(TrafficCounters.Counter.QUEUES_DECLARED);
-        QueueView present = vhost.queue(full);
-        if (present != null) {
-            connection.exclusive().check(present);
+        QueueView existing = vhost.queue(queueName);
+        if (existing != null) {
+            connection.exclusiveQueues().checkOwner(existing);
         } else {
             if (!generated) {
-                Names.notReserved("queue", full);
+                AmqpResourceNames.checkNotReserved("queue", queueName);
             }
             if (declare.arguments().get("x-dead-letter-exchange") instanceof String exchange) {
-                rights.queue(Operation.READ, full);
-                rights.exchange(Operation.WRITE, exchange);
+                authorizer.checkQueue(Operation.READ, queueName);
+                authorizer.checkExchange(Operation.WRITE, exchange);
             }
         }
-        channel.change(
+        channel.changeTopology(
                 MethodId.QUEUE_DECLARE,
                 new TopologyChange.DeclareQueue(
                         vhost.name(),
-                        full,
+                        queueName,
                         declare.durable(),
                         declare.autoDelete(),
                         declare.exclusive() ? connection.id() : "",
                         declare.arguments()),
-                done -> made(done, declare.noWait()));
+                done -> onDeclared(done, declare.noWait()));
     }
 
     /// Such a name belongs to a connection, and these types outlive it.
-    private static void notServerNamed(FieldTable arguments) throws AmqpException {
+    private static void checkServerNamedAllowed(FieldTable arguments) throws AmqpException {
         Object type = arguments.get("x-queue-type");
         if ("quorum".equals(type) || "stream".equals(type)) {
             throw new AmqpException(
@@ -82,26 +82,26 @@ final class QueueMethods {
         }
     }
 
-    private void made(Done done, boolean noWait) {
+    private void onDeclared(Done done, boolean noWait) {
         QueueView queue = Check.present(done.queue(), "a queue was declared and is not told");
         lastDeclared = queue.name();
-        declared(queue, noWait);
+        sendDeclareOk(queue, noWait);
     }
 
     private void declarePassive(String name, boolean noWait) throws AmqpException {
-        if (name.equals(DirectReplies.QUEUE) || DirectReplies.isReplyKey(name)) {
-            declareReplies(name, noWait);
+        if (name.equals(DirectReplyRouter.QUEUE) || DirectReplyRouter.isReplyKey(name)) {
+            declareReplyQueue(name, noWait);
             return;
         }
-        QueueView queue = usable(name);
+        QueueView queue = requireAccessibleQueue(name);
         lastDeclared = name;
-        declared(queue, noWait);
+        sendDeclareOk(queue, noWait);
     }
 
     /// Whether somebody listens to a reply name: a client may ask before it does expensive work for nobody.
-    private void declareReplies(String name, boolean noWait) throws AmqpException {
-        if (name.equals(DirectReplies.QUEUE)) {
-            declaredReplies(name, noWait, true);
+    private void declareReplyQueue(String name, boolean noWait) throws AmqpException {
+        if (name.equals(DirectReplyRouter.QUEUE)) {
+            sendReplyQueueDeclareOk(name, noWait, true);
             return;
         }
         channel.pause();
@@ -110,21 +110,21 @@ final class QueueMethods {
                 .replies()
                 .find(
                         name,
-                        there ->
+                        exists ->
                                 channel.connection()
-                                        .onLoop(
+                                        .runOnEventLoop(
                                                 () ->
-                                                        channel.answered(
+                                                        channel.resumeWith(
                                                                 MethodId.QUEUE_DECLARE,
-                                                                there,
+                                                                exists,
                                                                 it ->
-                                                                        declaredReplies(
+                                                                        sendReplyQueueDeclareOk(
                                                                                 name, noWait,
                                                                                 it))));
     }
 
-    private void declaredReplies(String name, boolean noWait, boolean there) throws AmqpException {
-        if (!there) {
+    private void sendReplyQueueDeclareOk(String name, boolean noWait, boolean exists) throws AmqpException {
+        if (!exists) {
             throw new AmqpException(
                     ReplyCode.NOT_FOUND,
                     "no queue '%s' in vhost '%s'"
@@ -135,7 +135,7 @@ final class QueueMethods {
         }
     }
 
-    private void declared(QueueView queue, boolean noWait) {
+    private void sendDeclareOk(QueueView queue, boolean noWait) {
         if (noWait) {
             return;
         }
@@ -145,7 +145,7 @@ final class QueueMethods {
                 .inspect(
                         queue,
                         stats ->
-                                channel.answered(
+                                channel.resumeWith(
                                         MethodId.QUEUE_DECLARE,
                                         stats,
                                         it ->
@@ -154,84 +154,84 @@ final class QueueMethods {
                                                                 channel.number(),
                                                                 queue.name(),
                                                                 it.ready(),
-                                                                shownConsumers(queue, it))),
-                        refused ->
-                                channel.answered(
+                                                                reportedConsumerCount(queue, it))),
+                        rejection ->
+                                channel.resumeWith(
                                         MethodId.QUEUE_DECLARE,
-                                        refused,
+                                        rejection,
                                         it -> {
-                                            throw TopologyCalls.error(it.reason(), it.message());
+                                            throw AmqpTopologyCalls.toAmqpException(it.reason(), it.message());
                                         }));
     }
 
     /// RabbitMQ counts no readers of a stream here, and clients take a number above 0 for somebody who takes messages away.
-    private static int shownConsumers(QueueView queue, QueueStats stats) {
+    private static int reportedConsumerCount(QueueView queue, QueueStats stats) {
         return queue.type() == QueueView.Type.STREAM ? 0 : stats.consumers();
     }
 
-    void bind(Method.QueueBind bind) throws AmqpException {
-        String queue = named(bind.queue());
-        String key = key(bind.queue(), bind.routingKey());
-        String vhost = checked(queue, bind.exchange(), key);
-        channel.change(
+    void bind(AmqpMethod.QueueBind bind) throws AmqpException {
+        String queue = resolveName(bind.queue());
+        String key = resolveRoutingKey(bind.queue(), bind.routingKey());
+        String vhost = checkBinding(queue, bind.exchange(), key);
+        channel.changeTopology(
                 MethodId.QUEUE_BIND,
                 new TopologyChange.Bind(
                         vhost, bind.exchange(), queue, false, key, bind.arguments()),
                 done -> {
                     if (!bind.noWait()) {
-                        channel.out().bare(channel.number(), MethodId.QUEUE_BIND_OK);
+                        channel.out().emptyMethod(channel.number(), MethodId.QUEUE_BIND_OK);
                     }
                 });
     }
 
     /// What is not bound, or not there at all, is unbound: RabbitMQ's clients rely on it.
-    void unbind(Method.QueueUnbind unbind) throws AmqpException {
-        String queue = named(unbind.queue());
-        String key = key(unbind.queue(), unbind.routingKey());
+    void unbind(AmqpMethod.QueueUnbind unbind) throws AmqpException {
+        String queue = resolveName(unbind.queue());
+        String key = resolveRoutingKey(unbind.queue(), unbind.routingKey());
         VhostView vhost = channel.connection().vhost();
-        boolean there = vhost.queue(queue) != null && vhost.exchange(unbind.exchange()) != null;
-        if (there) {
-            checked(queue, unbind.exchange(), key);
+        boolean exists = vhost.queue(queue) != null && vhost.exchange(unbind.exchange()) != null;
+        if (exists) {
+            checkBinding(queue, unbind.exchange(), key);
         } else {
-            mayBind(queue, unbind.exchange());
+            checkBindPermissions(queue, unbind.exchange());
         }
-        channel.change(
+        channel.changeTopology(
                 MethodId.QUEUE_UNBIND,
                 new TopologyChange.Unbind(
                         vhost.name(), unbind.exchange(), queue, false, key, unbind.arguments()),
-                done -> channel.out().bare(channel.number(), MethodId.QUEUE_UNBIND_OK));
+                done -> channel.out().emptyMethod(channel.number(), MethodId.QUEUE_UNBIND_OK));
     }
 
     /// AMQP: without queue and key, the key is the name of the last declared queue.
-    private String key(String queue, String routingKey) throws AmqpException {
-        return queue.isEmpty() && routingKey.isEmpty() ? named("") : routingKey;
+    private String resolveRoutingKey(String queue, String routingKey) throws AmqpException {
+        return queue.isEmpty() && routingKey.isEmpty() ? resolveName("") : routingKey;
     }
 
     /// @return the virtual host
-    private String checked(String queue, String exchange, String key) throws AmqpException {
-        Rights rights = mayBind(queue, exchange);
+    private String checkBinding(String queue, String exchange, String key) throws AmqpException {
+        AmqpAuthorizer authorizer = checkBindPermissions(queue, exchange);
         VhostView vhost = channel.connection().vhost();
         // As in RabbitMQ: of two that are not there the exchange is named.
-        ExchangeView source = Names.exchange(vhost, exchange);
-        usable(queue);
-        rights.topic(Operation.READ, source, key);
+        ExchangeView source = AmqpResourceNames.requireExchange(vhost, exchange);
+        requireAccessibleQueue(queue);
+        authorizer.checkTopic(Operation.READ, source, key);
         return vhost.name();
     }
 
-    private Rights mayBind(String queue, String exchange) throws AmqpException {
-        Names.notDefault(exchange);
-        Rights rights = channel.connection().rights();
-        rights.queue(Operation.WRITE, queue);
-        rights.exchange(Operation.READ, exchange);
-        return rights;
+    private AmqpAuthorizer checkBindPermissions(String queue, String exchange) throws AmqpException {
+        AmqpResourceNames.checkNotDefaultExchange(exchange);
+        AmqpAuthorizer authorizer = channel.connection().authorizer();
+        authorizer.checkQueue(Operation.WRITE, queue);
+        authorizer.checkExchange(Operation.READ, exchange);
+        return authorizer;
     }
 
-    void purge(Method.QueuePurge purge) throws AmqpException {
-        String name = named(purge.queue());
-        channel.connection().rights().queue(Operation.READ, name);
-        QueueView queue = usable(name);
+    void purge(AmqpMethod.QueuePurge purge) throws AmqpException {
+        String name = resolveName(purge.queue());
+        channel.connection().authorizer().checkQueue(Operation.READ, name);
+        QueueView queue = requireAccessibleQueue(name);
         if (queue.type() == QueueView.Type.STREAM) {
-            throw Names.notOfStreams("queue.purge", queue);
+            throw AmqpResourceNames.unsupportedByStreams("queue.purge", queue);
         }
         channel.pause();
         channel.connection()
@@ -239,25 +239,25 @@ final class QueueMethods {
                 .purge(
                         queue,
                         outcome ->
-                                channel.answered(
+                                channel.resumeWith(
                                         MethodId.QUEUE_PURGE,
                                         outcome,
                                         it ->
-                                                counted(
+                                                sendMessageCount(
                                                         it,
                                                         purge.noWait(),
                                                         MethodId.QUEUE_PURGE_OK)));
     }
 
-    void delete(Method.QueueDelete delete) throws AmqpException {
-        String name = named(delete.queue());
-        channel.connection().rights().queue(Operation.CONFIGURE, name);
+    void delete(AmqpMethod.QueueDelete delete) throws AmqpException {
+        String name = resolveName(delete.queue());
+        channel.connection().authorizer().checkQueue(Operation.CONFIGURE, name);
         QueueView queue = channel.connection().vhost().queue(name);
         if (queue == null) {
-            counted(new CountOutcome.Done(0), delete.noWait(), MethodId.QUEUE_DELETE_OK);
+            sendMessageCount(new CountOutcome.Done(0), delete.noWait(), MethodId.QUEUE_DELETE_OK);
             return;
         }
-        channel.connection().exclusive().check(queue);
+        channel.connection().exclusiveQueues().checkOwner(queue);
         channel.pause();
         channel.connection()
                 .session()
@@ -266,23 +266,23 @@ final class QueueMethods {
                         delete.ifUnused(),
                         delete.ifEmpty(),
                         outcome ->
-                                channel.answered(
+                                channel.resumeWith(
                                         MethodId.QUEUE_DELETE,
                                         outcome,
-                                        it -> deleted(it, delete.noWait())));
+                                        it -> onDeleted(it, delete.noWait())));
     }
 
-    private void deleted(CountOutcome outcome, boolean noWait) throws AmqpException {
+    private void onDeleted(CountOutcome outcome, boolean noWait) throws AmqpException {
         if (outcome instanceof CountOutcome.Rejected(Reason reason, String message)
                 && reason == Reason.NOT_FOUND) {
             // Somebody else was faster: it is gone, as the client wants it.
-            counted(new CountOutcome.Done(0), noWait, MethodId.QUEUE_DELETE_OK);
+            sendMessageCount(new CountOutcome.Done(0), noWait, MethodId.QUEUE_DELETE_OK);
             return;
         }
-        counted(outcome, noWait, MethodId.QUEUE_DELETE_OK);
+        sendMessageCount(outcome, noWait, MethodId.QUEUE_DELETE_OK);
     }
 
-    private void counted(CountOutcome outcome, boolean noWait, int id) throws AmqpException {
+    private void sendMessageCount(CountOutcome outcome, boolean noWait, int id) throws AmqpException {
         switch (outcome) {
             case CountOutcome.Done(long messages) -> {
                 if (!noWait) {
@@ -290,20 +290,20 @@ final class QueueMethods {
                 }
             }
             case CountOutcome.Rejected(Reason reason, String message) ->
-                    throw TopologyCalls.error(reason, message);
+                    throw AmqpTopologyCalls.toAmqpException(reason, message);
         }
     }
 
     /// A queue that this connection may use.
-    QueueView usable(String name) throws AmqpException {
-        QueueView queue = Names.queue(channel.connection().vhost(), name);
-        channel.connection().exclusive().check(queue);
+    QueueView requireAccessibleQueue(String name) throws AmqpException {
+        QueueView queue = AmqpResourceNames.requireQueue(channel.connection().vhost(), name);
+        channel.connection().exclusiveQueues().checkOwner(queue);
         return queue;
     }
 
     /// The name, or that of the last declared queue if it is empty.
-    String named(String name) throws AmqpException {
-        String clean = Names.clean(name);
+    String resolveName(String name) throws AmqpException {
+        String clean = AmqpResourceNames.stripLineBreaks(name);
         if (!clean.isEmpty()) {
             return clean;
         }

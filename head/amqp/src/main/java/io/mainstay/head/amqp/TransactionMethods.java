@@ -22,16 +22,16 @@ final class TransactionMethods {
 
     private final AmqpChannel channel;
     private final long maxBytes;
-    private final List<HeldPublish> publishes = new ArrayList<>();
-    private final List<HeldSettle> settles = new ArrayList<>();
+    private final List<BufferedPublish> publishes = new ArrayList<>();
+    private final List<BufferedSettlement> settlements = new ArrayList<>();
     private long bytes;
     private volatile boolean selected;
-    private @Nullable Publishing publishing;
-    private @Nullable Settling settling;
+    private @Nullable AmqpPublishHandler publishHandler;
+    private @Nullable AmqpAckHandler ackHandler;
 
-    private record HeldPublish(Content content, List<QueueView> targets) {}
+    private record BufferedPublish(AmqpContent content, List<QueueView> targets) {}
 
-    private record HeldSettle(long tag, Object source, long sequence, Settlement settlement) {
+    private record BufferedSettlement(long tag, Object source, long sequence, Settlement settlement) {
 
         QueueView queue() {
             return source instanceof ChannelConsumer consumer
@@ -51,12 +51,12 @@ final class TransactionMethods {
     }
 
     /// Once, after construction: they know each other.
-    void use(Publishing itsPublishing, Settling itsSettling) {
-        publishing = itsPublishing;
-        settling = itsSettling;
+    void wire(AmqpPublishHandler newPublishHandler, AmqpAckHandler newAckHandler) {
+        publishHandler = newPublishHandler;
+        ackHandler = newAckHandler;
     }
 
-    boolean selected() {
+    boolean isSelected() {
         return selected;
     }
 
@@ -66,12 +66,12 @@ final class TransactionMethods {
                     ReplyCode.PRECONDITION_FAILED, "cannot switch from confirm to tx mode");
         }
         selected = true;
-        channel.out().bare(channel.number(), MethodId.TX_SELECT_OK);
+        channel.out().emptyMethod(channel.number(), MethodId.TX_SELECT_OK);
     }
 
     /// @throws AmqpException 406 if the transaction may not grow
-    void checkRoom() throws AmqpException {
-        if (publishes.size() + settles.size() >= AmqpLimits.TRANSACTION_ITEMS
+    void checkCapacity() throws AmqpException {
+        if (publishes.size() + settlements.size() >= AmqpLimits.TRANSACTION_ITEMS
                 || bytes >= maxBytes) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
@@ -81,48 +81,48 @@ final class TransactionMethods {
     }
 
     /// Keeps a message; the content is released later.
-    void hold(Content content, List<QueueView> targets) throws AmqpException {
-        checkRoom();
-        publishes.add(new HeldPublish(content, targets));
-        bytes += content.heldBytes();
+    void buffer(AmqpContent content, List<QueueView> targets) throws AmqpException {
+        checkCapacity();
+        publishes.add(new BufferedPublish(content, targets));
+        bytes += content.retainedBytes();
     }
 
-    void hold(long tag, Object source, long sequence, Settlement settlement) {
-        settles.add(new HeldSettle(tag, source, sequence, settlement));
+    void buffer(long tag, Object source, long sequence, Settlement settlement) {
+        settlements.add(new BufferedSettlement(tag, source, sequence, settlement));
     }
 
     void commit() throws AmqpException {
-        needSelected();
+        requireSelected();
         // Messaging copies bodies until it answers, also if the channel is closed meanwhile.
-        List<HeldPublish> committing = List.copyOf(publishes);
+        List<BufferedPublish> committing = List.copyOf(publishes);
         publishes.clear();
         bytes = 0;
         List<Transaction.PendingPublish> published = new ArrayList<>();
-        for (HeldPublish held : committing) {
-            Check.present(publishing, "not wired")
-                    .committing(held.content(), held.targets().size());
-            if (!held.targets().isEmpty()) {
-                published.add(new Transaction.PendingPublish(held.content(), held.targets()));
-            } else if (held.content().publish().mandatory()) {
-                Check.present(publishing, "not wired").giveBack(held.content());
-                PublishSpans.end(held.content(), Outcome.RETURNED);
+        for (BufferedPublish buffered : committing) {
+            Check.present(publishHandler, "not wired")
+                    .recordTransactionalPublish(buffered.content(), buffered.targets().size());
+            if (!buffered.targets().isEmpty()) {
+                published.add(new Transaction.PendingPublish(buffered.content(), buffered.targets()));
+            } else if (buffered.content().publish().mandatory()) {
+                Check.present(publishHandler, "not wired").sendReturn(buffered.content());
+                PublishSpans.end(buffered.content(), Outcome.RETURNED);
             } else {
-                PublishSpans.end(held.content(), Outcome.UNROUTABLE);
+                PublishSpans.end(buffered.content(), Outcome.UNROUTABLE);
             }
         }
         List<Transaction.PendingSettlement> settled =
-                settles.stream()
+                settlements.stream()
                         .map(
-                                held ->
+                                buffered ->
                                         new Transaction.PendingSettlement(
-                                                held.queue(),
-                                                held.consumer(),
-                                                held.sequence(),
-                                                held.settlement()))
+                                                buffered.queue(),
+                                                buffered.consumer(),
+                                                buffered.sequence(),
+                                                buffered.settlement()))
                         .toList();
         if (published.isEmpty() && settled.isEmpty()) {
             release(committing);
-            committed(true);
+            onCommitCompleted(true);
             return;
         }
         channel.pause();
@@ -130,59 +130,59 @@ final class TransactionMethods {
                 .session()
                 .commit(
                         new Transaction(published, settled),
-                        done -> {
+                        success -> {
                             committing.forEach(
-                                    held -> PublishSpans.committed(held.content(), done));
+                                    buffered -> PublishSpans.onCommitCompleted(buffered.content(), success));
                             release(committing);
-                            channel.answered(MethodId.TX_COMMIT, done, this::committed);
+                            channel.resumeWith(MethodId.TX_COMMIT, success, this::onCommitCompleted);
                         });
     }
 
-    private void committed(boolean done) throws AmqpException {
-        if (!done) {
+    private void onCommitCompleted(boolean success) throws AmqpException {
+        if (!success) {
             throw new AmqpException(ReplyCode.PRECONDITION_FAILED, "partial tx completion");
         }
-        Set<ChannelConsumer> touched = new LinkedHashSet<>();
-        for (HeldSettle held : settles) {
-            Check.present(settling, "not wired").committed(held.tag(), held.settlement());
-            if (held.source() instanceof ChannelConsumer consumer) {
-                consumer.settledElsewhere();
-                touched.add(consumer);
+        Set<ChannelConsumer> affectedConsumers = new LinkedHashSet<>();
+        for (BufferedSettlement buffered : settlements) {
+            Check.present(ackHandler, "not wired").traceCommittedSettlement(buffered.tag(), buffered.settlement());
+            if (buffered.source() instanceof ChannelConsumer consumer) {
+                consumer.onSettledByTransaction();
+                affectedConsumers.add(consumer);
             }
         }
-        settles.clear();
-        channel.out().bare(channel.number(), MethodId.TX_COMMIT_OK);
-        if (!touched.isEmpty()) {
-            channel.windowOpened();
+        settlements.clear();
+        channel.out().emptyMethod(channel.number(), MethodId.TX_COMMIT_OK);
+        if (!affectedConsumers.isEmpty()) {
+            channel.onWindowOpened();
         }
     }
 
     void rollback() throws AmqpException {
-        needSelected();
-        end();
-        channel.out().bare(channel.number(), MethodId.TX_ROLLBACK_OK);
+        requireSelected();
+        discard();
+        channel.out().emptyMethod(channel.number(), MethodId.TX_ROLLBACK_OK);
     }
 
-    private void needSelected() throws AmqpException {
+    private void requireSelected() throws AmqpException {
         if (!selected) {
             throw new AmqpException(ReplyCode.PRECONDITION_FAILED, "channel is not transactional");
         }
     }
 
     /// Gives settles that were not committed back to the book of the channel, and forgets publishes.
-    void end() {
-        for (HeldSettle held : settles.reversed()) {
-            Check.present(settling, "not wired")
-                    .restore(held.tag(), held.source(), held.sequence());
+    void discard() {
+        for (BufferedSettlement buffered : settlements.reversed()) {
+            Check.present(ackHandler, "not wired")
+                    .restore(buffered.tag(), buffered.source(), buffered.sequence());
         }
-        settles.clear();
-        publishes.forEach(held -> PublishSpans.end(held.content(), Outcome.ROLLED_BACK));
+        settlements.clear();
+        publishes.forEach(buffered -> PublishSpans.end(buffered.content(), Outcome.ROLLED_BACK));
         release(publishes);
         publishes.clear();
         bytes = 0;
     }
 
-    private static void release(List<HeldPublish> publishes) {
-        publishes.forEach(held -> held.content().release());
+    private static void release(List<BufferedPublish> publishes) {
+        publishes.forEach(buffered -> buffered.content().release());
     }
 }

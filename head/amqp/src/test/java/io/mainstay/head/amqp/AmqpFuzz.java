@@ -40,7 +40,7 @@ public final class AmqpFuzz {
     private static final int FRAME_END = 0xCE;
     private static final int INTERNAL_ERROR = 541;
     private static final int CONNECTION_CLOSE = (10 << 16) | 50;
-    private static final List<byte[]> OPENING = opening();
+    private static final List<byte[]> OPENING = openingFrames();
     private static final Logger LOG =
             (Logger) LoggerFactory.getLogger(AmqpFuzz.class.getPackageName());
     private static final Platform PLATFORM = platform();
@@ -52,15 +52,15 @@ public final class AmqpFuzz {
         Level level = LOG.getLevel();
         LOG.setLevel(Level.OFF);
         try {
-            talk(input);
+            runSession(input);
         } finally {
             LOG.setLevel(level);
         }
     }
 
-    private static void talk(byte[] input) {
-        Shared shared =
-                new Shared(
+    private static void runSession(byte[] input) {
+        AmqpSharedState shared =
+                new AmqpSharedState(
                         new AmqpHeadConfig(
                                 "127.0.0.1",
                                 0,
@@ -75,11 +75,11 @@ public final class AmqpFuzz {
                         Authenticator.open(),
                         PLATFORM.clock(),
                         PublishAlarm.never(),
-                        new DirectReplies(),
+                        new DirectReplyRouter(),
                         () -> 1,
-                        new DeliveriesInHand(AmqpLimits.ALL_IN_HAND),
-                        new Quotas(1),
-                        new GoneClients(),
+                        new NodeUnackedLimit(AmqpLimits.NODE_MAX_UNACKED),
+                        new AmqpConnectionQuotas(1),
+                        new ConnectionCleanupTracker(),
                         FencingTokenValidator.NONE,
                         HalfMessageStore.NONE);
         AmqpConnection connection = new AmqpConnection(shared, false);
@@ -89,7 +89,7 @@ public final class AmqpFuzz {
             for (byte[] part : OPENING) {
                 send(channel, Unpooled.wrappedBuffer(part));
             }
-            send(channel, sent(input));
+            send(channel, toFrames(input));
             // What consumers and confirms bring.
             for (int i = 0; i < 3; i++) {
                 channel.runPendingTasks();
@@ -138,7 +138,7 @@ public final class AmqpFuzz {
         out.release();
     }
 
-    private static ByteBuf sent(byte[] input) {
+    private static ByteBuf toFrames(byte[] input) {
         if (input.length == 0 || (input[0] & 1) == 0) {
             return Unpooled.wrappedBuffer(
                     input, Math.min(1, input.length), Math.max(0, input.length - 1));
@@ -161,7 +161,7 @@ public final class AmqpFuzz {
     }
 
     /// Handshake, a channel, and a queue with a binding and a consumer.
-    private static List<byte[]> opening() {
+    private static List<byte[]> openingFrames() {
         List<byte[]> parts = new ArrayList<>();
         parts.add(new byte[] {'A', 'M', 'Q', 'P', 0, 0, 9, 1});
         byte[] properties =

@@ -10,20 +10,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// What channels have in hand together.
 class ChannelWindowTest {
 
-    private static final int MOST = 10 * DeliveriesInHand.STEP;
+    private static final int MAX = 10 * NodeUnackedLimit.STEP;
 
-    private final DeliveriesInHand inHand = new DeliveriesInHand(MOST);
+    private final NodeUnackedLimit nodeLimit = new NodeUnackedLimit(MAX);
     private final AtomicInteger opened = new AtomicInteger();
 
     private ChannelWindow window() {
-        return new ChannelWindow(new ConnectionWindow(opened::incrementAndGet), inHand);
+        return new ChannelWindow(new ConnectionWindow(opened::incrementAndGet), nodeLimit);
     }
 
     /// Takes until it is refused, and everything is written at once.
     private static int fill(ChannelWindow window, ConnectionWindow connection) {
         int taken = 0;
-        while (taken < 2 * MOST && window.tryAcquire(0)) {
-            connection.written(ConnectionWindow.cost(0));
+        while (taken < 2 * MAX && window.tryAcquire(0)) {
+            connection.onWritten(ConnectionWindow.cost(0));
             taken++;
         }
         return taken;
@@ -34,42 +34,42 @@ class ChannelWindowTest {
     }
 
     @Test
-    void oneWithoutALimitGetsNoMoreThanTheNodeMayHaveAndOthersTheirShare() {
+    void unlimitedChannelStopsAtTheNodeLimitAndOthersKeepTheirMinimum() {
         ConnectionWindow one = connection();
-        ChannelWindow greedy = new ChannelWindow(one, inHand);
-        assertThat(fill(greedy, one)).isEqualTo(MOST);
+        ChannelWindow greedy = new ChannelWindow(one, nodeLimit);
+        assertThat(fill(greedy, one)).isEqualTo(MAX);
         ConnectionWindow two = connection();
-        ChannelWindow other = new ChannelWindow(two, inHand);
-        assertThat(fill(other, two)).isEqualTo(DeliveriesInHand.LEAST);
+        ChannelWindow other = new ChannelWindow(two, nodeLimit);
+        assertThat(fill(other, two)).isEqualTo(NodeUnackedLimit.MIN_PER_CHANNEL);
 
-        assertThat(greedy.settled(1)).as("there is still too much").isFalse();
+        assertThat(greedy.onSettled(1)).as("there is still too much").isFalse();
         assertThat(greedy.tryAcquire(0)).isFalse();
         assertThat(opened).hasValue(0);
-        greedy.settled(DeliveriesInHand.LEAST + DeliveriesInHand.STEP);
+        greedy.onSettled(NodeUnackedLimit.MIN_PER_CHANNEL + NodeUnackedLimit.STEP);
         assertThat(opened).as("both hear that there is room").hasValue(2);
         assertThat(other.tryAcquire(0)).isTrue();
         assertThat(greedy.tryAcquire(0)).isTrue();
     }
 
     @Test
-    void whoEndsLeavesNothingInHand() {
+    void closedChannelReleasesItsUnackedCount() {
         ConnectionWindow one = connection();
-        ChannelWindow greedy = new ChannelWindow(one, inHand);
+        ChannelWindow greedy = new ChannelWindow(one, nodeLimit);
         fill(greedy, one);
         ConnectionWindow two = connection();
-        ChannelWindow other = new ChannelWindow(two, inHand);
+        ChannelWindow other = new ChannelWindow(two, nodeLimit);
         fill(other, two);
-        greedy.end();
+        greedy.close();
         assertThat(opened).hasValue(1);
         assertThat(greedy.tryAcquire(0)).isFalse();
-        greedy.settled(MOST);
-        other.settled(DeliveriesInHand.LEAST);
-        assertThat(inHand.count()).isZero();
-        assertThat(fill(other, two)).isEqualTo(MOST);
+        greedy.onSettled(MAX);
+        other.onSettled(NodeUnackedLimit.MIN_PER_CHANNEL);
+        assertThat(nodeLimit.count()).isZero();
+        assertThat(fill(other, two)).isEqualTo(MAX);
     }
 
     @Test
-    void changesOfSeveralThreadsAddUp() throws InterruptedException {
+    void concurrentUpdatesAddUp() throws InterruptedException {
         int threads = 4;
         CountDownLatch left = new CountDownLatch(threads);
         ChannelWindow window = window();
@@ -86,6 +86,6 @@ class ChannelWindowTest {
                             });
         }
         left.await();
-        assertThat(inHand.count()).isZero();
+        assertThat(nodeLimit.count()).isZero();
     }
 }

@@ -41,7 +41,7 @@ final class FakeMessaging implements Messaging, Topology {
     private final List<Runnable> held = new ArrayList<>();
     private final Set<String> down = ConcurrentHashMap.newKeySet();
     private final TrafficCounters traffic = new TrafficCounters();
-    private final List<TopologyChange> elsewhere = new ArrayList<>();
+    private final List<TopologyChange> remoteChanges = new ArrayList<>();
     private boolean holding;
     private volatile boolean leaderless;
     private long offset;
@@ -56,7 +56,7 @@ final class FakeMessaging implements Messaging, Topology {
         for (FakeQueue queue : List.copyOf(queues.values())) {
             if (view().queue(queue.view.id()) == null) {
                 queues.remove(queue.view.id());
-                queue.deleted();
+                queue.onDeleted();
             }
         }
         return outcome;
@@ -67,8 +67,8 @@ final class FakeMessaging implements Messaging, Topology {
     }
 
     /// A change at another node, which this one shows when it is asked for the latest.
-    synchronized void changeElsewhere(TopologyChange change) {
-        elsewhere.add(change);
+    synchronized void changeOnOtherNode(TopologyChange change) {
+        remoteChanges.add(change);
     }
 
     /// From now on no publish is answered, nor seen by anybody, until [#letPublishesGo].
@@ -76,7 +76,7 @@ final class FakeMessaging implements Messaging, Topology {
         holding = true;
     }
 
-    synchronized void letPublishesGo() {
+    synchronized void releasePublishes() {
         holding = false;
         held.forEach(Runnable::run);
         held.clear();
@@ -135,8 +135,8 @@ final class FakeMessaging implements Messaging, Topology {
 
     @Override
     public synchronized CompletableFuture<Void> awaitLatest() {
-        elsewhere.forEach(this::change);
-        elsewhere.clear();
+        remoteChanges.forEach(this::change);
+        remoteChanges.clear();
         return CompletableFuture.completedFuture(null);
     }
 

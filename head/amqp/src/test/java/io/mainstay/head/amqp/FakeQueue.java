@@ -23,10 +23,10 @@ final class FakeQueue {
     final QueueView view;
     private final FakeMessaging messaging;
     private final TreeMap<Long, Entry> ready = new TreeMap<>();
-    private final TreeMap<Long, Entry> inHand = new TreeMap<>();
+    private final TreeMap<Long, Entry> unacked = new TreeMap<>();
     private final List<FakeConsumer> consumers = new ArrayList<>();
     private long next;
-    private int turn;
+    private int nextConsumer;
 
     record Entry(
             long sequence, StoredMessage message, boolean redelivered, int returns, Object holder) {
@@ -48,7 +48,7 @@ final class FakeQueue {
     void add(StoredMessage message) {
         ready.put(next, new Entry(next, message, false, 0, this));
         next++;
-        pump();
+        dispatch();
     }
 
     @Nullable Entry take(Object holder, boolean autoAck) {
@@ -57,21 +57,21 @@ final class FakeQueue {
             return null;
         }
         if (!autoAck) {
-            inHand.put(first.getKey(), first.getValue().by(holder));
+            unacked.put(first.getKey(), first.getValue().by(holder));
         }
         return first.getValue();
     }
 
     void settle(Object holder, long from, long to, Settlement settlement) {
         settleOnly(holder, from, to, settlement);
-        pump();
+        dispatch();
     }
 
     private void settleOnly(Object holder, long from, long to, Settlement settlement) {
-        List<Entry> settled = new ArrayList<>(inHand.subMap(from, true, to, true).values());
+        List<Entry> settled = new ArrayList<>(unacked.subMap(from, true, to, true).values());
         settled.removeIf(entry -> entry.holder() != holder);
         for (Entry entry : settled) {
-            inHand.remove(entry.sequence());
+            unacked.remove(entry.sequence());
             if (settlement == Settlement.REQUEUE) {
                 ready.put(
                         entry.sequence(),
@@ -85,20 +85,20 @@ final class FakeQueue {
         }
     }
 
-    void returnAll(Object holder) {
+    void requeueAll(Object holder) {
         settle(holder, 0, Long.MAX_VALUE, Settlement.REQUEUE);
     }
 
-    int handOf(Object holder) {
-        return (int) inHand.values().stream().filter(entry -> entry.holder() == holder).count();
+    int unackedCountOf(Object holder) {
+        return (int) unacked.values().stream().filter(entry -> entry.holder() == holder).count();
     }
 
-    void pump() {
+    void dispatch() {
         boolean some = true;
         while (some && !ready.isEmpty() && !consumers.isEmpty()) {
             some = false;
             for (int i = 0; i < consumers.size() && !ready.isEmpty(); i++) {
-                FakeConsumer consumer = consumers.get(turn++ % consumers.size());
+                FakeConsumer consumer = consumers.get(nextConsumer++ % consumers.size());
                 some |= consumer.takeOne();
             }
         }
@@ -126,7 +126,7 @@ final class FakeQueue {
         return dropped;
     }
 
-    void leave(FakeConsumer consumer) {
+    void removeConsumer(FakeConsumer consumer) {
         boolean was = consumers.remove(consumer);
         if (was && consumers.isEmpty() && view.autoDelete()) {
             var unused =
@@ -135,7 +135,7 @@ final class FakeQueue {
         }
     }
 
-    void deleted() {
+    void onDeleted() {
         List<FakeConsumer> gone = List.copyOf(consumers);
         consumers.clear();
         gone.forEach(FakeConsumer::queueDeleted);
@@ -143,7 +143,7 @@ final class FakeQueue {
 
     QueueStats stats() {
         return new QueueStats(
-                ready.size(), inHand.size(), 0, consumers.size(), 0, next, 0, 0, 0, 0);
+                ready.size(), unacked.size(), 0, consumers.size(), 0, next, 0, 0, 0, 0);
     }
 
     /// A subscription.
@@ -166,7 +166,7 @@ final class FakeQueue {
         }
 
         boolean takeOne() {
-            if (!spec.autoAck() && spec.prefetch() > 0 && queue.handOf(this) >= spec.prefetch()) {
+            if (!spec.autoAck() && spec.prefetch() > 0 && queue.unackedCountOf(this) >= spec.prefetch()) {
                 return false;
             }
             int bytes = queue.ready.firstEntry().getValue().message().bodyBytes();
@@ -174,7 +174,7 @@ final class FakeQueue {
                 return false;
             }
             Entry entry = queue.take(this, spec.autoAck());
-            session.later(
+            session.runLater(
                     () -> {
                         listener.onDelivery(this, entry.delivery());
                         listener.onDeliveryBatchEnd();
@@ -183,7 +183,7 @@ final class FakeQueue {
         }
 
         void queueDeleted() {
-            session.later(() -> listener.onCancelled(this, "the queue was deleted"));
+            session.runLater(() -> listener.onCancelled(this, "the queue was deleted"));
         }
 
         @Override
@@ -209,29 +209,29 @@ final class FakeQueue {
                 for (int i = 0; i < ranges.length; i += 2) {
                     queue.settleOnly(this, ranges[i], ranges[i + 1], settlement);
                 }
-                queue.pump();
+                queue.dispatch();
             }
         }
 
         @Override
         public void onWindowOpened() {
             synchronized (queue.messaging) {
-                queue.pump();
+                queue.dispatch();
             }
         }
 
         @Override
         public void claimWindowCredit(Runnable then) {
             onWindowOpened();
-            session.later(then);
+            session.runLater(then);
         }
 
         @Override
         public void cancel(Runnable done) {
             synchronized (queue.messaging) {
-                queue.leave(this);
+                queue.removeConsumer(this);
             }
-            session.later(done);
+            session.runLater(done);
         }
     }
 }

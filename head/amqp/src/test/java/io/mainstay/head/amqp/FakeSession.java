@@ -33,7 +33,7 @@ final class FakeSession implements QueueSession {
     private final Executor executor;
     private final List<Runnable> unflushed = new ArrayList<>();
     private final List<FakeConsumer> consumers = new ArrayList<>();
-    private final Set<FakeQueue> got = new LinkedHashSet<>();
+    private final Set<FakeQueue> fetchedFrom = new LinkedHashSet<>();
 
     /// Whether anything can be under way.
     private boolean published;
@@ -43,7 +43,7 @@ final class FakeSession implements QueueSession {
         this.executor = executor;
     }
 
-    void later(Runnable callback) {
+    void runLater(Runnable callback) {
         try {
             executor.execute(callback);
         } catch (RejectedExecutionException ended) {
@@ -70,7 +70,7 @@ final class FakeSession implements QueueSession {
                         messaging.publish(
                                 () -> {
                                     boolean full = put(stored, copy);
-                                    later(
+                                    runLater(
                                             () ->
                                                     listener.onPublishOutcome(
                                                             sequence,
@@ -85,8 +85,8 @@ final class FakeSession implements QueueSession {
         boolean full = false;
         for (QueueView target : targets) {
             FakeQueue queue = messaging.queue(target);
-            long most = target.settings().maxLength();
-            if (most >= 0 && queue.ready() >= most) {
+            long max = target.settings().maxLength();
+            if (max >= 0 && queue.ready() >= max) {
                 full = true;
             } else {
                 queue.add(message);
@@ -119,7 +119,7 @@ final class FakeSession implements QueueSession {
 
     @Override
     public long pendingBytes() {
-        return published && messaging.leaderless() ? AmqpLimits.UNDER_WAY_BYTES + 1 : 0;
+        return published && messaging.leaderless() ? AmqpLimits.MAX_PENDING_BYTES + 1 : 0;
     }
 
     @Override
@@ -133,11 +133,11 @@ final class FakeSession implements QueueSession {
             FakeQueue queue = messaging.queue(view);
             FakeConsumer consumer = new FakeConsumer(this, queue, spec, listener);
             if (!messaging.isAvailable(view)) {
-                later(() -> listener.onRejected(consumer, Reason.INACCESSIBLE, DOWN));
+                runLater(() -> listener.onRejected(consumer, Reason.INACCESSIBLE, DOWN));
                 return consumer;
             }
             if (queue.exclusivelyConsumed() || (spec.exclusive() && queue.consumers() > 0)) {
-                later(
+                runLater(
                         () ->
                                 listener.onRejected(
                                         consumer,
@@ -148,8 +148,8 @@ final class FakeSession implements QueueSession {
             }
             consumers.add(consumer);
             queue.consume(consumer);
-            later(() -> listener.onSubscribed(consumer));
-            queue.pump();
+            runLater(() -> listener.onSubscribed(consumer));
+            queue.dispatch();
             return consumer;
         }
     }
@@ -157,15 +157,15 @@ final class FakeSession implements QueueSession {
     @Override
     public void get(QueueView view, boolean autoAck, Consumer<GetOutcome> done) {
         if (!messaging.isAvailable(view)) {
-            later(() -> done.accept(new GetOutcome.Failed(Reason.INACCESSIBLE, DOWN)));
+            runLater(() -> done.accept(new GetOutcome.Failed(Reason.INACCESSIBLE, DOWN)));
             return;
         }
         synchronized (messaging) {
             FakeQueue queue = messaging.queue(view);
             Entry entry = queue.take(this, autoAck);
-            got.add(queue);
+            fetchedFrom.add(queue);
             long left = queue.ready();
-            later(
+            runLater(
                     () ->
                             done.accept(
                                     entry == null
@@ -196,12 +196,12 @@ final class FakeSession implements QueueSession {
     @Override
     public void purge(QueueView queue, Consumer<CountOutcome> done) {
         if (!messaging.isAvailable(queue)) {
-            later(() -> done.accept(new CountOutcome.Rejected(Reason.INACCESSIBLE, DOWN)));
+            runLater(() -> done.accept(new CountOutcome.Rejected(Reason.INACCESSIBLE, DOWN)));
             return;
         }
         synchronized (messaging) {
             int dropped = messaging.queue(queue).purge();
-            later(() -> done.accept(new CountOutcome.Done(dropped)));
+            runLater(() -> done.accept(new CountOutcome.Done(dropped)));
         }
     }
 
@@ -209,7 +209,7 @@ final class FakeSession implements QueueSession {
     public void delete(
             QueueView view, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
         if (!messaging.isAvailable(view)) {
-            later(() -> done.accept(new CountOutcome.Rejected(Reason.INACCESSIBLE, DOWN)));
+            runLater(() -> done.accept(new CountOutcome.Rejected(Reason.INACCESSIBLE, DOWN)));
             return;
         }
         synchronized (messaging) {
@@ -228,18 +228,18 @@ final class FakeSession implements QueueSession {
                                 new TopologyChange.DeleteQueue(
                                         view.vhost(), view.name(), view.id()));
             }
-            later(() -> done.accept(outcome));
+            runLater(() -> done.accept(outcome));
         }
     }
 
     @Override
     public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
         if (!messaging.isAvailable(queue)) {
-            later(() -> failed.accept(new Rejected(Reason.INACCESSIBLE, DOWN)));
+            runLater(() -> failed.accept(new Rejected(Reason.INACCESSIBLE, DOWN)));
             return;
         }
         QueueStats stats = messaging.stats(queue);
-        later(() -> done.accept(stats));
+        runLater(() -> done.accept(stats));
     }
 
     @Override
@@ -256,7 +256,7 @@ final class FakeSession implements QueueSession {
                                 settled.sequence(),
                                 settled.settlement());
             }
-            later(() -> done.accept(true));
+            runLater(() -> done.accept(true));
         }
     }
 
@@ -265,13 +265,13 @@ final class FakeSession implements QueueSession {
         synchronized (messaging) {
             for (FakeConsumer consumer : consumers) {
                 FakeQueue queue = messaging.queue(consumer.queue());
-                queue.leave(consumer);
-                queue.returnAll(consumer);
+                queue.removeConsumer(consumer);
+                queue.requeueAll(consumer);
             }
-            for (FakeQueue queue : got) {
-                queue.returnAll(this);
+            for (FakeQueue queue : fetchedFrom) {
+                queue.requeueAll(this);
             }
         }
-        later(done);
+        runLater(done);
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 class LeaderlessQueuesTest {
 
     @Test
-    void itHearsThatItIsBlockedAndWhenThatIsOver() throws Exception {
+    void clientIsNotifiedWhenBlockedAndUnblocked() throws Exception {
         FakeMessaging messaging = new FakeMessaging();
         try (AmqpFixture fixture = new AmqpFixture(messaging);
                 Connection connection = fixture.connect()) {

@@ -2,7 +2,7 @@ package io.mainstay.head.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.head.amqp.wire.FrameWriter;
+import io.mainstay.head.amqp.wire.AmqpFrameWriter;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -48,10 +48,10 @@ class SlowClientBuffersTest {
         @Override
         public void channelActive(ChannelHandlerContext context) {
             try {
-                FrameWriter frames = new FrameWriter(context, 131_072);
+                AmqpFrameWriter frames = new AmqpFrameWriter(context, 131_072);
                 for (int i = 0; i < BODIES; i++) {
                     ByteBuffer batch = ByteBuffer.allocate(1 << 20);
-                    frames.content(1, ByteBuffer.allocate(2), batch.slice(1_000, BODY_BYTES));
+                    frames.writeContent(1, ByteBuffer.allocate(2), batch.slice(1_000, BODY_BYTES));
                     frames.flush(null);
                 }
                 List<ByteBuf> found = new ArrayList<>();
@@ -66,7 +66,7 @@ class SlowClientBuffersTest {
         }
     }
 
-    private static void assertNothingOfTheHeapWaits(
+    private static void assertNoHeapBuffersAreQueued(
             IoHandlerFactory io, Class<? extends ServerChannel> type) throws Exception {
         CompletableFuture<List<ByteBuf>> waiting = new CompletableFuture<>();
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, io);
@@ -98,10 +98,10 @@ class SlowClientBuffersTest {
     }
 
     @Test
-    void ofBatchesNothingWaits() throws Exception {
-        assertNothingOfTheHeapWaits(NioIoHandler.newFactory(), NioServerSocketChannel.class);
+    void queuedOutputDoesNotRetainBatches() throws Exception {
+        assertNoHeapBuffersAreQueued(NioIoHandler.newFactory(), NioServerSocketChannel.class);
         if (Epoll.isAvailable()) {
-            assertNothingOfTheHeapWaits(
+            assertNoHeapBuffersAreQueued(
                     EpollIoHandler.newFactory(), EpollServerSocketChannel.class);
         }
     }

@@ -19,7 +19,7 @@ public record AccessAuthenticator(AccessControl access, boolean always) implemen
     private static final Verdict EVERYBODY = new Verdict.Granted(Principal.ANONYMOUS);
 
     @Override
-    public boolean required() {
+    public boolean isRequired() {
         return always || access.isAuthRequired();
     }
 
@@ -29,15 +29,15 @@ public record AccessAuthenticator(AccessControl access, boolean always) implemen
     }
 
     @Override
-    public @Nullable Principal now(Principal entered) {
-        return required()
+    public @Nullable Principal refresh(Principal entered) {
+        return isRequired()
                 ? access.user(entered.name()).map(AccessAuthenticator::principal).orElse(null)
                 : entered;
     }
 
     @Override
-    public Verdict known(Credentials credentials) {
-        if (!required()) {
+    public Verdict checkFast(Credentials credentials) {
+        if (!isRequired()) {
             return EVERYBODY;
         }
         return switch (credentials) {
@@ -56,7 +56,7 @@ public record AccessAuthenticator(AccessControl access, boolean always) implemen
         switch (credentials) {
             case Credentials.Basic(String user, String password) ->
                     access.checkPassword(user, password, found -> done.accept(verdict(found)));
-            case Credentials.Bearer _, Credentials.Certificate _ -> done.accept(known(credentials));
+            case Credentials.Bearer _, Credentials.Certificate _ -> done.accept(checkFast(credentials));
         }
     }
 

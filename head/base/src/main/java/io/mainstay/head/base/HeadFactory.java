@@ -28,7 +28,7 @@ public interface HeadFactory {
     }
 
     /// Whether it is started. By default: if one of its ports is on.
-    default boolean isOn(SettingValues values) {
+    default boolean isEnabled(SettingValues values) {
         return ports().stream().anyMatch(port -> port.isOn(values));
     }
 

@@ -8,12 +8,12 @@ final class OpenAuthenticator implements Authenticator {
     private static final Verdict GRANTED = new Verdict.Granted(Principal.ANONYMOUS);
 
     @Override
-    public boolean required() {
+    public boolean isRequired() {
         return false;
     }
 
     @Override
-    public Verdict known(Credentials credentials) {
+    public Verdict checkFast(Credentials credentials) {
         return GRANTED;
     }
 

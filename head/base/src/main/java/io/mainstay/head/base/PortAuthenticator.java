@@ -27,7 +27,7 @@ public record PortAuthenticator(Authenticator users, BooleanSupplier closed, boo
     }
 
     @Override
-    public boolean required() {
+    public boolean isRequired() {
         return closed.getAsBoolean();
     }
 
@@ -37,14 +37,14 @@ public record PortAuthenticator(Authenticator users, BooleanSupplier closed, boo
     }
 
     @Override
-    public @Nullable Principal now(Principal entered) {
-        return required() || (looks && !entered.name().isEmpty()) ? users.now(entered) : entered;
+    public @Nullable Principal refresh(Principal entered) {
+        return isRequired() || (looks && !entered.name().isEmpty()) ? users.refresh(entered) : entered;
     }
 
     @Override
-    public Verdict known(Credentials credentials) {
-        return required() || looks
-                ? users.known(credentials)
+    public Verdict checkFast(Credentials credentials) {
+        return isRequired() || looks
+                ? users.checkFast(credentials)
                 : new Verdict.Granted(Principal.ANONYMOUS);
     }
 

@@ -69,22 +69,22 @@ class AccessAuthenticatorTest {
 
     @Test
     void withoutUsersEverybodyIsLetInWhereOnlyThisMachineCanReachTheNode() {
-        assertThat(authenticator.required()).isFalse();
-        assertThat(authenticator.known(ROOT)).isEqualTo(new Verdict.Granted(Principal.ANONYMOUS));
+        assertThat(authenticator.isRequired()).isFalse();
+        assertThat(authenticator.checkFast(ROOT)).isEqualTo(new Verdict.Granted(Principal.ANONYMOUS));
         AccessAuthenticator always = new AccessAuthenticator(access, true);
-        assertThat(always.required()).isTrue();
-        assertThat(always.known(new Credentials.Bearer("x"))).isEqualTo(new Verdict.Denied());
+        assertThat(always.isRequired()).isTrue();
+        assertThat(always.checkFast(new Credentials.Bearer("x"))).isEqualTo(new Verdict.Denied());
     }
 
     @Test
     void aPasswordIsUnsureUntilItWasCheckedAndATokenNever() throws Exception {
         AccessAuthenticatorTest.<AccessOutcome>ask(
                 done -> access.putUser("root", Role.ADMIN, "root password", done));
-        assertThat(authenticator.required()).isTrue();
-        assertThat(authenticator.known(ROOT)).isEqualTo(new Verdict.Unsure());
+        assertThat(authenticator.isRequired()).isTrue();
+        assertThat(authenticator.checkFast(ROOT)).isEqualTo(new Verdict.Unsure());
         assertThat(AccessAuthenticatorTest.<Verdict>ask(done -> authenticator.check(ROOT, done)))
                 .isEqualTo(ADMIN);
-        assertThat(authenticator.known(ROOT)).isEqualTo(ADMIN);
+        assertThat(authenticator.checkFast(ROOT)).isEqualTo(ADMIN);
         assertThat(
                         AccessAuthenticatorTest.<Verdict>ask(
                                 done ->
@@ -95,8 +95,8 @@ class AccessAuthenticatorTest {
         String token = access.newToken();
         AccessAuthenticatorTest.<AccessOutcome>ask(
                 done -> access.putToken("root", "ci", token, done));
-        assertThat(authenticator.known(new Credentials.Bearer(token))).isEqualTo(ADMIN);
-        assertThat(authenticator.known(new Credentials.Bearer("x")))
+        assertThat(authenticator.checkFast(new Credentials.Bearer(token))).isEqualTo(ADMIN);
+        assertThat(authenticator.checkFast(new Credentials.Bearer("x")))
                 .isEqualTo(new Verdict.Denied());
     }
 }

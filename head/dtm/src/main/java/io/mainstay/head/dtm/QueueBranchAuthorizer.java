@@ -28,7 +28,7 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
     }
 
     private void check(Principal principal, String target) throws InvalidDtmRequestException {
-        if (!QueueAddress.isQueueAddress(target) || !users.required()) {
+        if (!QueueAddress.isQueueAddress(target) || !users.isRequired()) {
             return;
         }
         QueueAddress address;

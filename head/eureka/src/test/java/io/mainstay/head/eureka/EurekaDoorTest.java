@@ -27,12 +27,12 @@ class EurekaDoorTest {
     /// A user for each role, named after it.
     private static final class UserPerRole implements Authenticator {
         @Override
-        public boolean required() {
+        public boolean isRequired() {
             return true;
         }
 
         @Override
-        public Verdict known(Credentials credentials) {
+        public Verdict checkFast(Credentials credentials) {
             return credentials instanceof Credentials.Basic basic && basic.password().equals("pass")
                     ? new Verdict.Granted(new Principal(basic.user(), Role.valueOf(basic.user())))
                     : new Verdict.Denied();
@@ -40,7 +40,7 @@ class EurekaDoorTest {
 
         @Override
         public void check(Credentials credentials, Consumer<Verdict> done) {
-            done.accept(known(credentials));
+            done.accept(checkFast(credentials));
         }
     }
 

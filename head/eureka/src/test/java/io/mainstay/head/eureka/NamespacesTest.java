@@ -40,19 +40,19 @@ class NamespacesTest {
     /// The user `shop` is bound to two namespaces.
     private static final class Bound implements Authenticator {
         @Override
-        public boolean required() {
+        public boolean isRequired() {
             return true;
         }
 
         @Override
-        public Verdict known(Credentials credentials) {
+        public Verdict checkFast(Credentials credentials) {
             return new Verdict.Granted(
                     new Principal("shop", Role.SERVICE, List.of("team-a", "team-b")));
         }
 
         @Override
         public void check(Credentials credentials, Consumer<Verdict> done) {
-            done.accept(known(credentials));
+            done.accept(checkFast(credentials));
         }
     }
 

@@ -238,12 +238,12 @@ class StockTransportsTest {
     /// Knows one user with one password.
     private static final class OneUser implements Authenticator {
         @Override
-        public boolean required() {
+        public boolean isRequired() {
             return true;
         }
 
         @Override
-        public Verdict known(Credentials credentials) {
+        public Verdict checkFast(Credentials credentials) {
             return credentials.equals(new Credentials.Basic("ann", "pass"))
                     ? new Verdict.Granted(new Principal("ann", Role.SERVICE))
                     : new Verdict.Denied();
@@ -251,7 +251,7 @@ class StockTransportsTest {
 
         @Override
         public void check(Credentials credentials, Consumer<Verdict> done) {
-            done.accept(known(credentials));
+            done.accept(checkFast(credentials));
         }
     }
 }

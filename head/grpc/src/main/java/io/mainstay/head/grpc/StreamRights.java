@@ -53,12 +53,12 @@ final class StreamRights {
         // Read first: a change that comes now is asked for again.
         long revision = authenticator.revision();
         asking = true;
-        if (!authenticator.required()) {
+        if (!authenticator.isRequired()) {
             decided(new Verdict.Granted(Principal.ANONYMOUS), revision, then);
         } else if (credentials == null) {
             decided(new Verdict.Denied(), revision, then);
         } else {
-            Verdict known = authenticator.known(credentials);
+            Verdict known = authenticator.checkFast(credentials);
             if (known instanceof Verdict.Unsure) {
                 authenticator.check(credentials, verdict -> decided(verdict, revision, then));
             } else {

@@ -28,7 +28,7 @@ record Route(HttpMethod method, String path, Right right, Call call) implements 
 
     /// A load balancer may ask with HEAD.
     @Override
-    public boolean takes(HttpMethod asked) {
+    public boolean acceptsMethod(HttpMethod asked) {
         return asked.equals(method)
                 || (asked == HttpMethod.HEAD && method == HttpMethod.GET && right == Right.OPEN);
     }

@@ -18,22 +18,22 @@ final class AnonymousAuthenticator implements Authenticator {
             new Principal(KafkaPrincipal.ANONYMOUS.getName(), Role.SERVICE);
 
     @Override
-    public boolean required() {
+    public boolean isRequired() {
         return false;
     }
 
     @Override
-    public Principal now(Principal entered) {
+    public Principal refresh(Principal entered) {
         return ANONYMOUS;
     }
 
     @Override
-    public Verdict known(Credentials credentials) {
+    public Verdict checkFast(Credentials credentials) {
         return new Verdict.Denied();
     }
 
     @Override
     public void check(Credentials credentials, Consumer<Verdict> done) {
-        done.accept(known(credentials));
+        done.accept(checkFast(credentials));
     }
 }

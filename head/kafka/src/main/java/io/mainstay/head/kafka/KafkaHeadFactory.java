@@ -27,7 +27,7 @@ public final class KafkaHeadFactory implements HeadFactory {
 
     /// The port over TLS belongs to the other one and goes with it.
     @Override
-    public boolean isOn(SettingValues values) {
+    public boolean isEnabled(SettingValues values) {
         return PLAIN.isOn(values) || hasNamedListeners(values);
     }
 

@@ -79,14 +79,14 @@ final class Rights {
     @Nullable Principal user(Caller caller) {
         long present = users.revision();
         Principal entered = caller.principal();
-        if (entered == null && !users.required()) {
+        if (entered == null && !users.isRequired()) {
             entered = Principal.ANONYMOUS;
             caller.entered(entered);
         }
         if (present != revision || entered != asked) {
             revision = present;
             asked = entered;
-            user = entered == null ? null : users.now(entered);
+            user = entered == null ? null : users.refresh(entered);
         }
         return user;
     }

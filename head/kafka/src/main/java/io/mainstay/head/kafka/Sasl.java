@@ -128,7 +128,7 @@ final class Sasl {
     private void proven(Call call, Scram exchange, byte[] token) {
         byte[] next = exchange.answer(token);
         String name = next == null ? null : exchange.user();
-        Principal who = name == null ? null : users.now(new Principal(name, Role.CLIENT));
+        Principal who = name == null ? null : users.refresh(new Principal(name, Role.CLIENT));
         if (next == null || (name != null && (who == null || !mayEnter(who, call.caller())))) {
             call.answer(
                     refusal(
@@ -174,7 +174,7 @@ final class Sasl {
             ChannelHandlerContext context, Scram exchange, byte[] token, Caller caller) {
         byte[] next = exchange.answer(token);
         String name = next == null ? null : exchange.user();
-        Principal who = name == null ? null : users.now(new Principal(name, Role.CLIENT));
+        Principal who = name == null ? null : users.refresh(new Principal(name, Role.CLIENT));
         if (next == null || (name != null && (who == null || !mayEnter(who, caller)))) {
             context.close();
             return false;
@@ -217,7 +217,7 @@ final class Sasl {
             return;
         }
         Credentials credentials = new Credentials.Basic(parts[1], parts[2]);
-        Verdict known = users.known(credentials);
+        Verdict known = users.checkFast(credentials);
         if (known instanceof Verdict.Unsure) {
             users.check(credentials, done);
         } else {

@@ -24,37 +24,37 @@ final class DefinitionsExport {
     private DefinitionsExport() {}
 
     /// Everything.
-    static Map<String, @Nullable Object> all(Services services) {
+    static Map<String, @Nullable Object> exportAll(ManagementServices services) {
         AccessControl access = services.access();
         Collection<VhostView> vhosts = services.view().vhosts();
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
-        version(all, services);
-        all.put("users", access.users().stream().map(u -> UserCalls.shape(u, services)).toList());
+        putVersion(all, services);
+        all.put("users", access.users().stream().map(u -> RabbitUserCalls.toJson(u, services)).toList());
         all.put("vhosts", vhosts.stream().map(DefinitionsExport::vhost).toList());
         all.put(
                 "permissions",
-                services.view().permissions().stream().map(Shapes::permission).toList());
+                services.view().permissions().stream().map(RabbitJsonViews::permission).toList());
         all.put(
                 "topic_permissions",
-                services.view().topicPermissions().stream().map(Shapes::topicPermission).toList());
+                services.view().topicPermissions().stream().map(RabbitJsonViews::topicPermission).toList());
         all.put("parameters", parameters(vhosts));
-        all.put("global_parameters", ParameterCalls.globals(services));
-        content(all, vhosts, true);
+        all.put("global_parameters", RabbitParameterCalls.globals(services));
+        putVhostContents(all, vhosts, true);
         return all;
     }
 
     /// What is in one virtual host, without its name.
-    static Map<String, @Nullable Object> of(VhostView vhost, Services services) {
+    static Map<String, @Nullable Object> exportVhost(VhostView vhost, ManagementServices services) {
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
-        version(all, services);
+        putVersion(all, services);
         all.put("original_vhost_name", vhost.name());
         all.put("description", vhost.description());
         all.put("parameters", parameters(List.of(vhost)));
-        content(all, List.of(vhost), false);
+        putVhostContents(all, List.of(vhost), false);
         return all;
     }
 
-    private static void version(Map<String, @Nullable Object> all, Services services) {
+    private static void putVersion(Map<String, @Nullable Object> all, ManagementServices services) {
         all.put("rabbit_version", services.config().rabbitVersion());
         all.put("rabbitmq_version", services.config().rabbitVersion());
         all.put("product_name", "Mainstay");
@@ -64,11 +64,11 @@ final class DefinitionsExport {
     private static Map<String, @Nullable Object> vhost(VhostView vhost) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("name", vhost.name());
-        fields.putAll(VhostBody.fields(vhost.profile()));
+        fields.putAll(RabbitVhostJson.toJson(vhost.profile()));
         return fields;
     }
 
-    private static void content(
+    private static void putVhostContents(
             Map<String, @Nullable Object> all, Collection<VhostView> vhosts, boolean withVhost) {
         Set<String> hidden = withVhost ? Set.of() : Set.of("vhost");
         List<Map<String, @Nullable Object>> policies = new ArrayList<>();
@@ -78,18 +78,18 @@ final class DefinitionsExport {
         for (VhostView vhost : vhosts) {
             vhost.policies().stream()
                     .filter(policy -> !policy.operator())
-                    .forEach(policy -> policies.add(without(Shapes.policy(policy), hidden)));
+                    .forEach(policy -> policies.add(without(RabbitJsonViews.policy(policy), hidden)));
             vhost.queues().stream()
-                    .filter(DefinitionsExport::isKept)
+                    .filter(DefinitionsExport::isExported)
                     .forEach(queue -> queues.add(without(queue(queue), hidden)));
             vhost.exchanges().stream()
-                    .filter(DefinitionsExport::isOwn)
+                    .filter(DefinitionsExport::isUserDefined)
                     .forEach(exchange -> exchanges.add(without(exchange(exchange), hidden)));
             for (BindingView binding : vhost.bindings()) {
-                if (isKept(vhost, binding)) {
-                    Map<String, @Nullable Object> fields = Shapes.binding(binding);
+                if (isExported(vhost, binding)) {
+                    Map<String, @Nullable Object> fields = RabbitJsonViews.binding(binding);
                     fields.remove("properties_key");
-                    fields.put("arguments", FieldTables.plain(binding.arguments()));
+                    fields.put("arguments", FieldTableJson.toDefinitionsJson(binding.arguments()));
                     bindings.add(without(fields, hidden));
                 }
             }
@@ -106,21 +106,21 @@ final class DefinitionsExport {
         return fields;
     }
 
-    private static boolean isKept(QueueView queue) {
+    private static boolean isExported(QueueView queue) {
         return !queue.isExclusive();
     }
 
     /// Not one that every virtual host has.
-    private static boolean isOwn(ExchangeView exchange) {
+    private static boolean isUserDefined(ExchangeView exchange) {
         return !exchange.name().isEmpty() && !exchange.name().startsWith("amq.");
     }
 
-    private static boolean isKept(VhostView vhost, BindingView binding) {
+    private static boolean isExported(VhostView vhost, BindingView binding) {
         if (binding.toExchange()) {
             return true;
         }
         QueueView queue = vhost.queue(binding.destination());
-        return queue != null && isKept(queue);
+        return queue != null && isExported(queue);
     }
 
     private static Map<String, @Nullable Object> queue(QueueView queue) {
@@ -130,7 +130,7 @@ final class DefinitionsExport {
         fields.put("durable", queue.durable());
         fields.put("auto_delete", queue.autoDelete());
         fields.put("type", queue.type().name().toLowerCase(Locale.ROOT));
-        fields.put("arguments", FieldTables.plain(queue.arguments()));
+        fields.put("arguments", FieldTableJson.toDefinitionsJson(queue.arguments()));
         return fields;
     }
 
@@ -142,7 +142,7 @@ final class DefinitionsExport {
         fields.put("durable", exchange.durable());
         fields.put("auto_delete", exchange.autoDelete());
         fields.put("internal", exchange.internal());
-        fields.put("arguments", FieldTables.plain(exchange.arguments()));
+        fields.put("arguments", FieldTableJson.toDefinitionsJson(exchange.arguments()));
         return fields;
     }
 
@@ -152,9 +152,9 @@ final class DefinitionsExport {
         for (VhostView vhost : vhosts) {
             if (!vhost.limits().isEmpty()) {
                 Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-                fields.put("value", LimitCalls.shape(vhost));
+                fields.put("value", RabbitLimitCalls.toJson(vhost));
                 fields.put("vhost", vhost.name());
-                fields.put("component", ParameterCalls.VHOST_LIMITS);
+                fields.put("component", RabbitParameterCalls.VHOST_LIMITS);
                 fields.put("name", "limits");
                 parameters.add(fields);
             }
@@ -170,13 +170,13 @@ final class DefinitionsExport {
                 if (policy.operator()) {
                     Map<String, @Nullable Object> value = new LinkedHashMap<>();
                     value.put("pattern", policy.pattern());
-                    value.put("definition", FieldTables.json(policy.definition()));
+                    value.put("definition", FieldTableJson.toJson(policy.definition()));
                     value.put("priority", policy.priority());
                     value.put("apply-to", policy.applyTo());
                     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
                     fields.put("value", value);
                     fields.put("vhost", policy.vhost());
-                    fields.put("component", ParameterCalls.OPERATOR_POLICY);
+                    fields.put("component", RabbitParameterCalls.OPERATOR_POLICY);
                     fields.put("name", policy.name());
                     parameters.add(fields);
                 }

@@ -38,33 +38,33 @@ final class DefinitionsImport {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionsImport.class);
 
     /// Changes under way at a time: they share the proposals, and the fsyncs, of the raft group.
-    private static final int WIDTH = 64;
+    private static final int MAX_CONCURRENCY = 64;
 
     /// Sentences in an answer; the log has them all.
-    private static final int MAX_TOLD = 20;
+    private static final int MAX_REPORTED = 20;
 
     private static final String QUEUE_TYPE = "x-queue-type";
 
     /// Exchanges for what RabbitMQ tells of itself, such as its log; `rabbitmqctl` exports them, too.
-    private static final String OF_BROKER = "amq.rabbitmq.";
+    private static final String SYSTEM_EXCHANGE_PREFIX = "amq.rabbitmq.";
 
     /// What an export says of the virtual host that it was made of.
-    private static final Set<String> ABOUT = Set.of("metadata", "tags", "limits");
+    private static final Set<String> VHOST_METADATA_FIELDS = Set.of("metadata", "tags", "limits");
 
-    private final Services services;
-    private final Caller caller;
+    private final ManagementServices services;
+    private final ManagementUser caller;
     private final Executor loop;
-    private final @Nullable String only;
+    private final @Nullable String targetVhost;
     private final List<List<Item>> sections = new ArrayList<>();
-    private final Set<String> known = new HashSet<>();
+    private final Set<String> knownSections = new HashSet<>();
     private final List<String> notes = Collections.synchronizedList(new ArrayList<>());
     private final List<String> failures = Collections.synchronizedList(new ArrayList<>());
 
     /// @param work completes with what was wrong, empty: nothing
     /// @param early to be done before others of its section
-    private record Item(String what, boolean early, Supplier<CompletableFuture<String>> work) {
-        Item(String what, Supplier<CompletableFuture<String>> work) {
-            this(what, false, work);
+    private record Item(String description, boolean runsFirst, Supplier<CompletableFuture<String>> work) {
+        Item(String description, Supplier<CompletableFuture<String>> work) {
+            this(description, false, work);
         }
     }
 
@@ -77,90 +77,90 @@ final class DefinitionsImport {
 
         void log() {
             for (String note : notes) {
-                LOG.warn("Definitions: {}", Audit.printable(note));
+                LOG.warn("Definitions: {}", RabbitAuditLog.sanitize(note));
             }
             for (String failure : failures) {
-                LOG.warn("Definitions: refused: {}", Audit.printable(failure));
+                LOG.warn("Definitions: refused: {}", RabbitAuditLog.sanitize(failure));
             }
         }
 
-        String told(List<String> sentences) {
-            String told =
-                    String.join("; ", sentences.subList(0, Math.min(MAX_TOLD, sentences.size())));
-            int more = sentences.size() - MAX_TOLD;
-            return more <= 0 ? told : told + "; and " + more + " more, see the node's log";
+        String summarize(List<String> messages) {
+            String summary =
+                    String.join("; ", messages.subList(0, Math.min(MAX_REPORTED, messages.size())));
+            int more = messages.size() - MAX_REPORTED;
+            return more <= 0 ? summary : summary + "; and " + more + " more, see the node's log";
         }
     }
 
     /// @param only the virtual host that everything goes into, `null`: as the items say
     private DefinitionsImport(
-            Services services, Caller caller, Executor loop, @Nullable String only) {
+            ManagementServices services, ManagementUser caller, Executor loop, @Nullable String targetVhost) {
         this.services = services;
         this.caller = caller;
         this.loop = loop;
-        this.only = only;
+        this.targetVhost = targetVhost;
     }
 
     /// @param loop goes on with the work
     /// @throws RefusedException if the form is wrong; nothing was changed then
     static CompletableFuture<Result> run(
-            Services services, Caller caller, Executor loop, Body body, @Nullable String only)
-            throws RefusedException {
-        DefinitionsImport work = new DefinitionsImport(services, caller, loop, only);
-        work.read(body);
+            ManagementServices services, ManagementUser caller, Executor loop, RabbitJsonBody body, @Nullable String targetVhost)
+            throws ManagementApiException {
+        DefinitionsImport work = new DefinitionsImport(services, caller, loop, targetVhost);
+        work.parse(body);
         return work.run();
     }
 
-    private interface Reader {
-        @Nullable Item read(Body item) throws RefusedException;
+    private interface ItemParser {
+        @Nullable Item parse(RabbitJsonBody item) throws ManagementApiException;
     }
 
-    private void read(Body body) throws RefusedException {
-        if (only == null) {
-            List<Item> users = items(body, "users", this::user);
+    private void parse(RabbitJsonBody body) throws ManagementApiException {
+        if (targetVhost == null) {
+            List<Item> users = parseSection(body, "users", this::parseUser);
             // An administrator first: others cannot be made without one.
-            users.sort((a, b) -> Boolean.compare(b.early(), a.early()));
+            users.sort((a, b) -> Boolean.compare(b.runsFirst(), a.runsFirst()));
             sections.add(users);
-            sections.add(items(body, "vhosts", this::vhost));
-            sections.add(items(body, "permissions", this::permission));
-            sections.add(items(body, "topic_permissions", this::topicPermission));
-            items(body, "global_parameters", this::globalParameter);
+            sections.add(parseSection(body, "vhosts", this::parseVhost));
+            sections.add(parseSection(body, "permissions", this::parsePermission));
+            sections.add(parseSection(body, "topic_permissions", this::parseTopicPermission));
+            parseSection(body, "global_parameters", this::parseGlobalParameter);
         }
-        sections.add(items(body, "parameters", this::parameter));
-        sections.add(items(body, "policies", item -> policy(item, item, false)));
-        sections.add(items(body, "exchanges", this::exchange));
-        sections.add(items(body, "queues", this::queue));
-        sections.add(items(body, "bindings", this::binding));
-        for (String name : body.namesOfMany()) {
-            if (!known.contains(name) && !ABOUT.contains(name)) {
+        sections.add(parseSection(body, "parameters", this::parseParameter));
+        sections.add(parseSection(body, "policies", item -> parsePolicy(item, item, false)));
+        sections.add(parseSection(body, "exchanges", this::parseExchange));
+        sections.add(parseSection(body, "queues", this::parseQueue));
+        sections.add(parseSection(body, "bindings", this::parseBinding));
+        for (String name : body.nonEmptyContainerNames()) {
+            if (!knownSections.contains(name) && !VHOST_METADATA_FIELDS.contains(name)) {
                 notes.add(
-                        only == null
+                        targetVhost == null
                                 ? name + " are not known here"
                                 : name + " do not go into a single virtual host");
             }
         }
     }
 
-    private List<Item> items(Body body, String name, Reader reader) throws RefusedException {
+    private List<Item> parseSection(RabbitJsonBody body, String name, ItemParser parser) throws ManagementApiException {
         JsonNode list = body.node(name);
-        known.add(name);
+        knownSections.add(name);
         List<Item> items = new ArrayList<>();
         if (list == null) {
             return items;
         }
         if (!list.isArray()) {
-            throw Body.wrong(name, list, "a list");
+            throw RabbitJsonBody.invalidField(name, list, "a list");
         }
         for (JsonNode one : list) {
             if (!(one instanceof ObjectNode object)) {
-                throw Body.wrong(name, one, "objects");
+                throw RabbitJsonBody.invalidField(name, one, "objects");
             }
             Item item;
             try {
-                item = reader.read(new Body(object));
-            } catch (RefusedException refused) {
-                throw RefusedException.bad(
-                        "%s[%d]: %s".formatted(name, items.size(), refused.reason()));
+                item = parser.parse(new RabbitJsonBody(object));
+            } catch (ManagementApiException rejected) {
+                throw ManagementApiException.badRequest(
+                        "%s[%d]: %s".formatted(name, items.size(), rejected.reason()));
             }
             if (item != null) {
                 items.add(item);
@@ -169,77 +169,77 @@ final class DefinitionsImport {
         return items;
     }
 
-    private String vhostOf(Body item) throws RefusedException {
-        return only == null ? item.needed("vhost") : only;
+    private String vhostOf(RabbitJsonBody item) throws ManagementApiException {
+        return targetVhost == null ? item.requiredString("vhost") : targetVhost;
     }
 
-    private Item user(Body item) throws RefusedException {
-        String name = item.needed("name");
-        List<String> tags = UserBody.tags(item);
-        UserSecret secret = UserBody.secret(item);
-        List<TopologyChange> limits = LimitCalls.ofUser(name, item.node("limits"));
+    private Item parseUser(RabbitJsonBody item) throws ManagementApiException {
+        String name = item.requiredString("name");
+        List<String> tags = RabbitUserJson.parseTags(item);
+        UserSecret secret = RabbitUserJson.parseSecret(item);
+        List<TopologyChange> limits = RabbitLimitCalls.userLimits(name, item.node("limits"));
         boolean admin = tags.contains(UserTags.ADMINISTRATOR);
         return new Item(
                 "user " + name,
                 admin,
                 () ->
-                        UserCalls.put(services, name, tags, secret, limits)
-                                .thenApply(DefinitionsImport::wrong));
+                        RabbitUserCalls.put(services, name, tags, secret, limits)
+                                .thenApply(DefinitionsImport::errorOf));
     }
 
-    private static String wrong(AccessOutcome outcome) {
+    private static String errorOf(AccessOutcome outcome) {
         return switch (outcome) {
             case AccessOutcome.Done done -> "";
             case AccessOutcome.NotFound notFound -> "it is not there";
-            case AccessOutcome.Rejected refused -> refused.message();
+            case AccessOutcome.Rejected rejected -> rejected.message();
             case AccessOutcome.Unknown unknown -> unknown.message();
         };
     }
 
-    private Item vhost(Body item) throws RefusedException {
-        String name = item.needed("name");
+    private Item parseVhost(RabbitJsonBody item) throws ManagementApiException {
+        String name = item.requiredString("name");
         VhostProfile profile =
-                VhostBody.profile(item, VhostProfile.of(services.view().vhost(name)));
-        String word = VhostBody.queueType(item);
-        if (word != null) {
-            QueueView.Type type = VhostBody.type(word);
-            if (type == null && !word.equals(VhostBody.NONE)) {
+                RabbitVhostJson.parseProfile(item, VhostProfile.of(services.view().vhost(name)));
+        String typeName = RabbitVhostJson.queueTypeName(item);
+        if (typeName != null) {
+            QueueView.Type type = RabbitVhostJson.parseQueueType(typeName);
+            if (type == null && !typeName.equals(RabbitVhostJson.UNDEFINED)) {
                 notes.add(
                         "default queue type %s of virtual host %s is not known here: queues are classic unless they say otherwise"
-                                .formatted(word, name));
+                                .formatted(typeName, name));
             }
-            profile = VhostBody.with(profile, type);
+            profile = RabbitVhostJson.withQueueType(profile, type);
         }
-        if (item.truth("tracing", false)) {
+        if (item.bool("tracing", false)) {
             notes.add("tracing of virtual host " + name + " is not available here");
         }
-        if (VhostBody.isProtected(item)) {
+        if (RabbitVhostJson.isProtected(item)) {
             notes.add("virtual host " + name + " is not protected from deletion here");
         }
         List<TopologyChange> changes = new ArrayList<>();
         changes.add(new TopologyChange.PutVhost(name, profile));
-        changes.addAll(LimitCalls.ofVhost(name, item.node("limits")));
-        return new Item("virtual host " + name, () -> all(changes));
+        changes.addAll(RabbitLimitCalls.vhostLimitChanges(name, item.node("limits")));
+        return new Item("virtual host " + name, () -> applyInOrder(changes));
     }
 
-    private static CompletableFuture<String> bad(String wrong) {
-        return CompletableFuture.completedFuture(wrong);
+    private static CompletableFuture<String> failure(String error) {
+        return CompletableFuture.completedFuture(error);
     }
 
     /// One after the other; the first that is refused ends it.
-    private CompletableFuture<String> all(List<TopologyChange> changes) {
-        CompletableFuture<String> all = good();
+    private CompletableFuture<String> applyInOrder(List<TopologyChange> changes) {
+        CompletableFuture<String> all = success();
         for (TopologyChange change : changes) {
-            all = all.thenCompose(wrong -> wrong.isEmpty() ? change(change) : bad(wrong));
+            all = all.thenCompose(error -> error.isEmpty() ? applyChange(change) : failure(error));
         }
         return all;
     }
 
-    private static CompletableFuture<String> good() {
+    private static CompletableFuture<String> success() {
         return CompletableFuture.completedFuture("");
     }
 
-    private CompletableFuture<String> change(TopologyChange change) {
+    private CompletableFuture<String> applyChange(TopologyChange change) {
         return services.messaging()
                 .topology()
                 .change(change)
@@ -247,165 +247,165 @@ final class DefinitionsImport {
                         outcome ->
                                 switch (outcome) {
                                     case TopologyOutcome.Done done -> "";
-                                    case TopologyOutcome.Rejected refused -> refused.message();
+                                    case TopologyOutcome.Rejected rejected -> rejected.message();
                                     case TopologyOutcome.Unknown unknown -> unknown.message();
                                 });
     }
 
-    private Item changed(String what, TopologyChange change) {
-        return new Item(what, () -> change(change));
+    private Item changeItem(String description, TopologyChange change) {
+        return new Item(description, () -> applyChange(change));
     }
 
-    private Item permission(Body item) throws RefusedException {
-        String user = item.needed("user");
-        String vhost = item.needed("vhost");
-        return changed(
+    private Item parsePermission(RabbitJsonBody item) throws ManagementApiException {
+        String user = item.requiredString("user");
+        String vhost = item.requiredString("vhost");
+        return changeItem(
                 "permissions of %s in %s".formatted(user, vhost),
                 new TopologyChange.PutPermission(
                         user,
                         vhost,
-                        item.needed("configure"),
-                        item.needed("write"),
-                        item.needed("read")));
+                        item.requiredString("configure"),
+                        item.requiredString("write"),
+                        item.requiredString("read")));
     }
 
-    private Item topicPermission(Body item) throws RefusedException {
-        String user = item.needed("user");
-        String vhost = item.needed("vhost");
-        return changed(
+    private Item parseTopicPermission(RabbitJsonBody item) throws ManagementApiException {
+        String user = item.requiredString("user");
+        String vhost = item.requiredString("vhost");
+        return changeItem(
                 "topic permissions of %s in %s".formatted(user, vhost),
                 new TopologyChange.PutTopicPermission(
                         user,
                         vhost,
-                        item.text("exchange", ""),
-                        item.needed("write"),
-                        item.needed("read")));
+                        item.string("exchange", ""),
+                        item.requiredString("write"),
+                        item.requiredString("read")));
     }
 
-    private @Nullable Item globalParameter(Body item) throws RefusedException {
-        String name = item.needed("name");
+    private @Nullable Item parseGlobalParameter(RabbitJsonBody item) throws ManagementApiException {
+        String name = item.requiredString("name");
         JsonNode value = item.node("value");
-        boolean tagsOfNone = name.equals("cluster_tags") && value != null && value.isEmpty();
-        if (!name.equals("internal_cluster_id") && !name.equals("cluster_name") && !tagsOfNone) {
+        boolean emptyTags = name.equals("cluster_tags") && value != null && value.isEmpty();
+        if (!name.equals("internal_cluster_id") && !name.equals("cluster_name") && !emptyTags) {
             notes.add("global parameter " + name + " is not kept");
         }
         return null;
     }
 
-    private @Nullable Item parameter(Body item) throws RefusedException {
-        String component = item.needed("component");
+    private @Nullable Item parseParameter(RabbitJsonBody item) throws ManagementApiException {
+        String component = item.requiredString("component");
         JsonNode value = item.node("value");
-        if ((component.equals(ParameterCalls.OPERATOR_POLICY) || component.equals("policy"))
+        if ((component.equals(RabbitParameterCalls.OPERATOR_POLICY) || component.equals("policy"))
                 && value instanceof ObjectNode object) {
-            return policy(item, new Body(object), component.equals(ParameterCalls.OPERATOR_POLICY));
+            return parsePolicy(item, new RabbitJsonBody(object), component.equals(RabbitParameterCalls.OPERATOR_POLICY));
         }
-        if (component.equals(ParameterCalls.VHOST_LIMITS)) {
+        if (component.equals(RabbitParameterCalls.VHOST_LIMITS)) {
             String vhost = vhostOf(item);
-            List<TopologyChange> limits = LimitCalls.ofVhost(vhost, value);
-            return new Item("limits of virtual host " + vhost, () -> all(limits));
+            List<TopologyChange> limits = RabbitLimitCalls.vhostLimitChanges(vhost, value);
+            return new Item("limits of virtual host " + vhost, () -> applyInOrder(limits));
         }
         notes.add(
                 "parameter %s of component %s is not kept: it has no counterpart here"
-                        .formatted(item.text("name", ""), component));
+                        .formatted(item.string("name", ""), component));
         return null;
     }
 
-    private Item policy(Body item, Body value, boolean operator) throws RefusedException {
+    private Item parsePolicy(RabbitJsonBody item, RabbitJsonBody value, boolean operator) throws ManagementApiException {
         String vhost = vhostOf(item);
-        String name = item.needed("name");
-        return changed(
+        String name = item.requiredString("name");
+        return changeItem(
                 "policy %s of %s".formatted(name, vhost),
-                PolicyCalls.change(vhost, name, value, operator));
+                RabbitPolicyCalls.parseChange(vhost, name, value, operator));
     }
 
-    private @Nullable Item exchange(Body item) throws RefusedException {
+    private @Nullable Item parseExchange(RabbitJsonBody item) throws ManagementApiException {
         String vhost = vhostOf(item);
-        String name = item.needed("name");
-        if (name.startsWith(OF_BROKER)) {
+        String name = item.requiredString("name");
+        if (name.startsWith(SYSTEM_EXCHANGE_PREFIX)) {
             return null;
         }
         TopologyChange.DeclareExchange declared =
                 new TopologyChange.DeclareExchange(
                         vhost,
                         name,
-                        item.text("type", "direct"),
-                        item.truth("durable", true),
-                        item.truth("auto_delete", false),
-                        item.truth("internal", false),
+                        item.string("type", "direct"),
+                        item.bool("durable", true),
+                        item.bool("auto_delete", false),
+                        item.bool("internal", false),
                         item.table("arguments"));
-        String what = "exchange %s of %s".formatted(name, vhost);
+        String description = "exchange %s of %s".formatted(name, vhost);
         return new Item(
-                what,
+                description,
                 () -> {
-                    VhostView in = services.view().vhost(vhost);
-                    ExchangeView there = in == null ? null : in.exchange(name);
-                    if (there == null) {
-                        return change(declared);
+                    VhostView vhostView = services.view().vhost(vhost);
+                    ExchangeView existing = vhostView == null ? null : vhostView.exchange(name);
+                    if (existing == null) {
+                        return applyChange(declared);
                     }
-                    if (!there.type().equals(declared.type())
-                            || there.durable() != declared.durable()
-                            || !same(there.arguments(), declared.arguments())) {
-                        notes.add(what + " is there with other properties and stays so");
+                    if (!existing.type().equals(declared.type())
+                            || existing.durable() != declared.durable()
+                            || !argumentsEqual(existing.arguments(), declared.arguments())) {
+                        notes.add(description + " is there with other properties and stays so");
                     }
-                    return good();
+                    return success();
                 });
     }
 
-    private Item queue(Body item) throws RefusedException {
+    private Item parseQueue(RabbitJsonBody item) throws ManagementApiException {
         String vhost = vhostOf(item);
-        String name = item.needed("name");
+        String name = item.requiredString("name");
         FieldTable arguments = item.table("arguments");
-        boolean durable = item.truth("durable", true);
-        boolean autoDelete = item.truth("auto_delete", false);
+        boolean durable = item.bool("durable", true);
+        boolean autoDelete = item.bool("auto_delete", false);
         Object type = arguments.get(QUEUE_TYPE);
-        String word = type instanceof String said ? said : item.text("type", "");
-        String what = "queue %s of %s".formatted(name, vhost);
+        String typeName = type instanceof String declaredType ? declaredType : item.string("type", "");
+        String description = "queue %s of %s".formatted(name, vhost);
         return new Item(
-                what,
+                description,
                 () -> {
-                    VhostView in = services.view().vhost(vhost);
-                    QueueView there = in == null ? null : in.queue(name);
-                    if (there == null) {
-                        TopologyChange.DeclareQueue wish =
+                    VhostView vhostView = services.view().vhost(vhost);
+                    QueueView existing = vhostView == null ? null : vhostView.queue(name);
+                    if (existing == null) {
+                        TopologyChange.DeclareQueue declaration =
                                 new TopologyChange.DeclareQueue(
                                         vhost, name, durable, autoDelete, "", arguments);
-                        boolean named =
+                        boolean keepArguments =
                                 type != null
-                                        || word.isEmpty()
-                                        || VhostProfile.of(in).defaultTypeFor(wish) == VhostBody.type(word);
-                        return change(named ? wish : wish.with(QUEUE_TYPE, word));
+                                        || typeName.isEmpty()
+                                        || VhostProfile.of(vhostView).defaultTypeFor(declaration) == RabbitVhostJson.parseQueueType(typeName);
+                        return applyChange(keepArguments ? declaration : declaration.with(QUEUE_TYPE, typeName));
                     }
-                    if (there.durable() != durable
-                            || !word.isEmpty() && VhostBody.type(word) != there.type()
-                            || !same(there.arguments(), arguments)) {
-                        notes.add(what + " is there with other properties and stays so");
+                    if (existing.durable() != durable
+                            || !typeName.isEmpty() && RabbitVhostJson.parseQueueType(typeName) != existing.type()
+                            || !argumentsEqual(existing.arguments(), arguments)) {
+                        notes.add(description + " is there with other properties and stays so");
                     }
-                    return good();
+                    return success();
                 });
     }
 
     /// As JSON sees them: numbers of other widths are the same. The type of a queue is compared by itself.
-    private static boolean same(FieldTable left, FieldTable right) {
-        Map<String, @Nullable Object> one = FieldTables.plain(left);
-        Map<String, @Nullable Object> other = FieldTables.plain(right);
+    private static boolean argumentsEqual(FieldTable left, FieldTable right) {
+        Map<String, @Nullable Object> one = FieldTableJson.toDefinitionsJson(left);
+        Map<String, @Nullable Object> other = FieldTableJson.toDefinitionsJson(right);
         one.remove(QUEUE_TYPE);
         other.remove(QUEUE_TYPE);
         return one.toString().equals(other.toString());
     }
 
-    private Item binding(Body item) throws RefusedException {
+    private Item parseBinding(RabbitJsonBody item) throws ManagementApiException {
         String vhost = vhostOf(item);
-        String source = item.needed("source");
-        String destination = item.needed("destination");
-        boolean toExchange = item.text("destination_type", "queue").equals("exchange");
-        return changed(
+        String source = item.requiredString("source");
+        String destination = item.requiredString("destination");
+        boolean toExchange = item.string("destination_type", "queue").equals("exchange");
+        return changeItem(
                 "binding from %s to %s of %s".formatted(source, destination, vhost),
                 new TopologyChange.Bind(
                         vhost,
                         source,
                         destination,
                         toExchange,
-                        item.text("routing_key", ""),
+                        item.string("routing_key", ""),
                         item.table("arguments")));
     }
 
@@ -415,14 +415,14 @@ final class DefinitionsImport {
         boolean first = true;
         for (List<Item> section : sections) {
             // The first user decides whether there are others: one after the other.
-            int width = first && only == null ? 1 : WIDTH;
+            int concurrency = first && targetVhost == null ? 1 : MAX_CONCURRENCY;
             first = false;
-            all = all.thenCompose(ignored -> section(new ArrayDeque<>(section), width));
+            all = all.thenCompose(ignored -> runSection(new ArrayDeque<>(section), concurrency));
         }
         return all.thenApply(
                 ignored -> {
                     Result result = new Result(items, List.copyOf(notes), List.copyOf(failures));
-                    Audit.note(
+                    RabbitAuditLog.log(
                             caller,
                             "import of %d definitions, %d refused, %d left out"
                                     .formatted(items, failures.size(), notes.size()),
@@ -431,16 +431,16 @@ final class DefinitionsImport {
                 });
     }
 
-    private CompletableFuture<Void> section(Deque<Item> waiting, int width) {
-        List<CompletableFuture<Void>> lanes = new ArrayList<>();
-        for (int i = 0; i < Math.min(width, waiting.size()); i++) {
-            lanes.add(lane(waiting));
+    private CompletableFuture<Void> runSection(Deque<Item> waiting, int concurrency) {
+        List<CompletableFuture<Void>> workers = new ArrayList<>();
+        for (int i = 0; i < Math.min(concurrency, waiting.size()); i++) {
+            workers.add(runWorker(waiting));
         }
-        return CompletableFuture.allOf(lanes.toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(workers.toArray(CompletableFuture[]::new));
     }
 
     /// One item after the other, until none is left. Not by recursion where an item is done at once: there may be thousands.
-    private CompletableFuture<Void> lane(Deque<Item> waiting) {
+    private CompletableFuture<Void> runWorker(Deque<Item> waiting) {
         while (true) {
             Item item;
             synchronized (waiting) {
@@ -449,16 +449,16 @@ final class DefinitionsImport {
             if (item == null) {
                 return CompletableFuture.completedFuture(null);
             }
-            CompletableFuture<Void> done = item.work().get().thenAccept(wrong -> note(item, wrong));
+            CompletableFuture<Void> done = item.work().get().thenAccept(error -> recordFailure(item, error));
             if (!done.isDone()) {
-                return done.thenComposeAsync(ignored -> lane(waiting), loop);
+                return done.thenComposeAsync(ignored -> runWorker(waiting), loop);
             }
         }
     }
 
-    private void note(Item item, String wrong) {
-        if (!wrong.isEmpty()) {
-            failures.add(item.what() + ": " + wrong);
+    private void recordFailure(Item item, String error) {
+        if (!error.isEmpty()) {
+            failures.add(item.description() + ": " + error);
         }
     }
 }

@@ -17,7 +17,7 @@ record GuestAuthenticator(Authenticator users) implements Authenticator {
             new Credentials.Basic(AccessLimits.GUEST, AccessLimits.GUEST);
 
     @Override
-    public boolean required() {
+    public boolean isRequired() {
         return true;
     }
 
@@ -27,20 +27,20 @@ record GuestAuthenticator(Authenticator users) implements Authenticator {
     }
 
     @Override
-    public Verdict known(Credentials credentials) {
-        return users.required() ? users.known(credentials) : guest(credentials);
+    public Verdict checkFast(Credentials credentials) {
+        return users.isRequired() ? users.checkFast(credentials) : verifyGuest(credentials);
     }
 
     @Override
     public void check(Credentials credentials, Consumer<Verdict> done) {
-        if (users.required()) {
+        if (users.isRequired()) {
             users.check(credentials, done);
         } else {
-            done.accept(guest(credentials));
+            done.accept(verifyGuest(credentials));
         }
     }
 
-    private static Verdict guest(Credentials credentials) {
+    private static Verdict verifyGuest(Credentials credentials) {
         return credentials.equals(GUEST)
                 ? new Verdict.Granted(new Principal(AccessLimits.GUEST, Role.ADMIN))
                 : new Verdict.Denied();

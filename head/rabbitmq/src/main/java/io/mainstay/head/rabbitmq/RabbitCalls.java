@@ -27,13 +27,13 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
 
     private static final Logger LOG = LoggerFactory.getLogger(RabbitCalls.class);
 
-    private final Services services;
+    private final ManagementServices services;
     private final AuthGate gate;
     private final HostCheck hosts;
-    private final RouteTable<Route> routes = new RouteTable<>(allRoutes());
+    private final RouteTable<ManagementRoute> routes = new RouteTable<>(allRoutes());
     private final String scheme;
 
-    RabbitCalls(Services services, Authenticator authenticator) {
+    RabbitCalls(ManagementServices services, Authenticator authenticator) {
         this.services = services;
         this.gate = new AuthGate(new GuestAuthenticator(authenticator), RabbitCalls::challenge);
         this.hosts = HostCheck.of(services.config().web().host(), services.config().loopback());
@@ -41,128 +41,128 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
     }
 
     /// Every call there is.
-    static List<Route> allRoutes() {
-        List<Route> all = new ArrayList<>();
-        all.addAll(NodeCalls.routes());
-        all.addAll(MemoryCalls.routes());
-        all.addAll(Features.routes());
-        all.addAll(HealthCalls.routes());
-        all.addAll(VhostCalls.routes());
-        all.addAll(UserCalls.routes());
-        all.addAll(PermissionCalls.routes());
-        all.addAll(ExchangeCalls.routes());
-        all.addAll(QueueCalls.routes());
-        all.addAll(MessageCalls.routes());
-        all.addAll(BindingCalls.routes());
-        all.addAll(ConnectionCalls.routes());
-        all.addAll(PolicyCalls.routes());
-        all.addAll(ParameterCalls.routes());
-        all.addAll(PluginCalls.routes());
-        all.addAll(LimitCalls.routes());
-        all.addAll(DefinitionCalls.routes());
+    static List<ManagementRoute> allRoutes() {
+        List<ManagementRoute> all = new ArrayList<>();
+        all.addAll(RabbitNodeCalls.routes());
+        all.addAll(RabbitMemoryCalls.routes());
+        all.addAll(RabbitFeatureFlagCalls.routes());
+        all.addAll(RabbitHealthCalls.routes());
+        all.addAll(RabbitVhostCalls.routes());
+        all.addAll(RabbitUserCalls.routes());
+        all.addAll(RabbitPermissionCalls.routes());
+        all.addAll(RabbitExchangeCalls.routes());
+        all.addAll(RabbitQueueCalls.routes());
+        all.addAll(RabbitMessageCalls.routes());
+        all.addAll(RabbitBindingCalls.routes());
+        all.addAll(RabbitConnectionCalls.routes());
+        all.addAll(RabbitPolicyCalls.routes());
+        all.addAll(RabbitParameterCalls.routes());
+        all.addAll(RabbitPluginCalls.routes());
+        all.addAll(RabbitLimitCalls.routes());
+        all.addAll(RabbitDefinitionCalls.routes());
         return List.copyOf(all);
     }
 
     @Override
     public void handle(HttpServerRequest request) {
         String path = request.path();
-        List<String> parts = PathParts.of(path == null ? "" : path);
+        List<String> segments = PathParts.of(path == null ? "" : path);
         if (!hosts.passes(request)) {
-            Json.error(
+            RabbitJsonResponses.sendError(
                     request,
                     403,
                     "host",
                     "this node listens on loopback and is not called what the header Host says; allowed: "
                             + hosts.allowed());
-        } else if (parts.isEmpty()) {
+        } else if (segments.isEmpty()) {
             request.response()
                     .setStatusCode(302)
                     .putHeader("Location", services.adminUrl().get())
                     .end();
         } else {
-            gate.enter(request, principal -> call(request, caller(principal), parts));
+            gate.enter(request, principal -> dispatch(request, toManagementUser(principal), segments));
         }
     }
 
-    private Caller caller(Principal principal) {
+    private ManagementUser toManagementUser(Principal principal) {
         List<String> tags =
                 services.access()
                         .user(principal.name())
                         .map(user -> UserTags.of(user.role(), user.tags()))
                         .orElseGet(() -> UserTags.of(principal.role()));
-        return new Caller(principal.name(), tags);
+        return new ManagementUser(principal.name(), tags);
     }
 
-    private static void challenge(HttpServerRequest request, int status, String sentence) {
+    private static void challenge(HttpServerRequest request, int status, String message) {
         if (status == 401) {
             request.response()
                     .putHeader("WWW-Authenticate", AuthGate.challenge("RabbitMQ Management"));
         }
-        Json.error(
+        RabbitJsonResponses.sendError(
                 request,
                 status,
                 status == 401 ? "not_authorised" : "unavailable",
-                status == 401 ? "Login failed" : sentence);
+                status == 401 ? "Login failed" : message);
     }
 
-    private void call(HttpServerRequest request, Caller caller, List<String> parts) {
+    private void dispatch(HttpServerRequest request, ManagementUser caller, List<String> segments) {
         try {
-            if (request.method() != HttpMethod.GET && isFromAnotherSite(request)) {
-                throw new RefusedException(
+            if (request.method() != HttpMethod.GET && isCrossSite(request)) {
+                throw new ManagementApiException(
                         403, "cross_site", "a page of another site may not change anything here");
             }
-            Found<Route> found = routes.find(request.method(), parts);
+            Found<ManagementRoute> found = routes.find(request.method(), segments);
             if (found != null) {
-                Route route = found.route();
-                Map<String, String> names = route.named(found.names());
+                ManagementRoute route = found.route();
+                Map<String, String> pathParams = route.toPathParams(found.names());
                 request.routed(route.path());
-                check(route, caller, names);
-                route.call().run(new RabbitRequest(request, caller, services, names));
+                authorize(route, caller, pathParams);
+                route.handler().run(new RabbitRequest(request, caller, services, pathParams));
                 return;
             }
-            none(request, parts);
-        } catch (RefusedException refused) {
-            Json.error(request, refused.status(), refused.error(), refused.reason());
+            rejectUnmatched(request, segments);
+        } catch (ManagementApiException rejected) {
+            RabbitJsonResponses.sendError(request, rejected.status(), rejected.error(), rejected.reason());
         }
     }
 
-    private void check(Route route, Caller caller, Map<String, String> names)
-            throws RefusedException {
-        if (!route.need().isMetBy(caller)) {
-            throw RefusedException.notAuthorised(route.need().refusal(caller));
+    private void authorize(ManagementRoute route, ManagementUser caller, Map<String, String> pathParams)
+            throws ManagementApiException {
+        if (!route.requiredTag().isMetBy(caller)) {
+            throw ManagementApiException.notAuthorised(route.requiredTag().denialMessage(caller));
         }
-        String vhost = names.get(Route.VHOST);
-        if (vhost == null || route.isOfPermissions()) {
+        String vhost = pathParams.get(ManagementRoute.VHOST);
+        if (vhost == null || route.isPermissionRoute()) {
             return;
         }
         TopologyView view = services.view();
         if (view.vhost(vhost) == null) {
-            throw RefusedException.notFound("vhost_not_found");
+            throw ManagementApiException.notFound("vhost_not_found");
         }
-        if (!(route.isRead() ? caller.sees(view, vhost) : caller.enters(view, vhost))) {
-            throw RefusedException.notAuthorised("User not authorised to access virtual host");
+        if (!(route.isRead() ? caller.canViewVhost(view, vhost) : caller.canModifyVhost(view, vhost))) {
+            throw ManagementApiException.notAuthorised("User not authorised to access virtual host");
         }
     }
 
-    private void none(HttpServerRequest request, List<String> parts) throws RefusedException {
-        String methods = routes.methods(parts);
+    private void rejectUnmatched(HttpServerRequest request, List<String> segments) throws ManagementApiException {
+        String methods = routes.methods(segments);
         if (methods.isEmpty()) {
-            throw RefusedException.notFound();
+            throw ManagementApiException.notFound();
         }
         request.response().putHeader("Allow", methods);
-        throw new RefusedException(
+        throw new ManagementApiException(
                 405, "Method Not Allowed", request.method() + " is not taken here");
     }
 
     /// A browser says where the page comes from; a tool sends no Origin.
-    private boolean isFromAnotherSite(HttpServerRequest request) {
+    private boolean isCrossSite(HttpServerRequest request) {
         String origin = request.getHeader("Origin");
         return origin != null && !origin.equals(scheme + request.getHeader("Host"));
     }
 
     /// An answer to a request that hit a fault of ours.
-    static void broken(HttpServerRequest request, @Nullable Throwable cause) {
+    static void sendInternalError(HttpServerRequest request, @Nullable Throwable cause) {
         LOG.error("{} {} could not be answered", request.method(), request.path(), cause);
-        Json.error(request, 500, "internal_error", "see the node's log");
+        RabbitJsonResponses.sendError(request, 500, "internal_error", "see the node's log");
     }
 }

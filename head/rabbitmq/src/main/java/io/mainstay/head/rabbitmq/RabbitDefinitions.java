@@ -18,9 +18,9 @@ import java.util.concurrent.Executor;
 /// Definitions in RabbitMQ's form, for who does not come through RabbitMQ's port. Who may do that is the caller's business.
 final class RabbitDefinitions implements Definitions {
 
-    private final Services services;
+    private final ManagementServices services;
 
-    private RabbitDefinitions(Services services) {
+    private RabbitDefinitions(ManagementServices services) {
         this.services = services;
     }
 
@@ -28,7 +28,7 @@ final class RabbitDefinitions implements Definitions {
             RabbitHeadConfig config, Messaging messaging, AccessControl access, Clock clock) {
         MessagingTotals totals = new MessagingTotals(messaging, clock);
         return new RabbitDefinitions(
-                new Services(
+                new ManagementServices(
                         config,
                         messaging,
                         access,
@@ -42,7 +42,7 @@ final class RabbitDefinitions implements Definitions {
     /// Hashes of passwords are in it.
     @Override
     public Map<String, @Nullable Object> export() {
-        return DefinitionsExport.all(services);
+        return DefinitionsExport.exportAll(services);
     }
 
     /// See the page on RabbitMQ's management API.
@@ -51,9 +51,9 @@ final class RabbitDefinitions implements Definitions {
         try {
             return DefinitionsImport.run(
                             services,
-                            new Caller(user, List.of(UserTags.ADMINISTRATOR)),
+                            new ManagementUser(user, List.of(UserTags.ADMINISTRATOR)),
                             loop,
-                            Body.parse(json),
+                            RabbitJsonBody.parse(json),
                             null)
                     .thenApply(
                             result -> {
@@ -61,9 +61,9 @@ final class RabbitDefinitions implements Definitions {
                                 return new Loaded(
                                         result.items(), result.notes(), result.failures(), "");
                             });
-        } catch (RefusedException unreadable) {
+        } catch (ManagementApiException e) {
             return CompletableFuture.completedFuture(
-                    new Loaded(0, List.of(), List.of(), unreadable.reason()));
+                    new Loaded(0, List.of(), List.of(), e.reason()));
         }
     }
 }

@@ -42,8 +42,8 @@ public final class RabbitHead implements Head {
             Clock clock,
             Vertx vertx)
             throws PortUnavailableException {
-        Services services =
-                new Services(
+        ManagementServices services =
+                new ManagementServices(
                         config,
                         messaging,
                         access,

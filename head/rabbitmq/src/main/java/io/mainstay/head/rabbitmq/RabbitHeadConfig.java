@@ -26,4 +26,4 @@ public record RabbitHeadConfig(
         int maxMessageBytes,
         long consumerTimeoutMs,
         Supplier<String> alarm,
-        Supplier<NodeFacts> facts) {}
+        Supplier<RabbitNodeInfo> nodeInfo) {}

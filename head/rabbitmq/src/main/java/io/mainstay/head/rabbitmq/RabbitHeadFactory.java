@@ -80,20 +80,20 @@ public final class RabbitHeadFactory implements HeadFactory {
         return new RabbitHeadConfig(
                 WebServerConfig.of(context, PORT, MANAGEMENT_BODY_BYTES),
                 context.loopback(),
-                QueueShape.rabbit(context.node().id()),
+                RabbitQueueJson.rabbitNodeName(context.node().id()),
                 context.node().cluster(),
                 RABBIT_VERSION,
                 context.node().version(),
                 context.settings().intValue("amqp.message-max-bytes"),
                 context.settings().intValue("amqp.consumer-timeout-ms"),
                 context.services().get(PublishAlarm.class)::activeReason,
-                () -> facts(context, startedMs));
+                () -> nodeInfo(context, startedMs));
     }
 
-    private static NodeFacts facts(HeadContext context, long startedMs) {
+    private static RabbitNodeInfo nodeInfo(HeadContext context, long startedMs) {
         NodeStatus node = context.services().get(NodeStatus.class);
         Resources resources = node.resources();
-        return new NodeFacts(
+        return new RabbitNodeInfo(
                 startedMs,
                 resources.memoryUsedBytes(),
                 resources.memoryLimitBytes(),
@@ -109,19 +109,19 @@ public final class RabbitHeadFactory implements HeadFactory {
                 node.peerAlarms());
     }
 
-    private static NodeFacts.@Nullable Certificate certificate(
+    private static RabbitNodeInfo.@Nullable Certificate certificate(
             @Nullable TlsKeys tls, @Nullable Instant end) {
         return tls == null || end == null
                 ? null
-                : new NodeFacts.Certificate(tls.certificate().toString(), end.toEpochMilli());
+                : new RabbitNodeInfo.Certificate(tls.certificate().toString(), end.toEpochMilli());
     }
 
-    private static List<NodeFacts.Listener> listeners(HeadContext context) {
+    private static List<RabbitNodeInfo.Listener> listeners(HeadContext context) {
         return context.endpoints().get().stream()
                 .filter(endpoint -> PROTOCOLS.containsKey(endpoint.id()))
                 .map(
                         endpoint ->
-                                new NodeFacts.Listener(
+                                new RabbitNodeInfo.Listener(
                                         PROTOCOLS.getOrDefault(endpoint.id(), ""),
                                         endpoint.host(),
                                         endpoint.port(),

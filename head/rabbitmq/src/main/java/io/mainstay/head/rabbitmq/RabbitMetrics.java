@@ -26,7 +26,7 @@ public final class RabbitMetrics {
     private final RabbitHeadConfig config;
     private final Messaging messaging;
     private final MessagingTotals totals;
-    private final QueueMetrics ofQueues;
+    private final RabbitQueueMetrics queueMetrics;
     private final Clock clock;
 
     private RabbitMetrics(
@@ -35,7 +35,7 @@ public final class RabbitMetrics {
         this.config = config;
         this.messaging = messaging;
         this.totals = totals;
-        this.ofQueues = new QueueMetrics(messaging);
+        this.queueMetrics = new RabbitQueueMetrics(messaging);
     }
 
     static RabbitMetrics of(
@@ -46,20 +46,20 @@ public final class RabbitMetrics {
     /// The answer to a path below `/metrics`: sums, the figures of each queue in their place, or those that the query names; `null` if there is no such path.
     ///
     /// @param query parameters that may come more than once, decoded
-    @Nullable String text(String path, MultiMap query) {
-        MetricsText text = new MetricsText();
+    @Nullable String render(String path, MultiMap query) {
+        RabbitMetricsWriter text = new RabbitMetricsWriter();
         switch (path) {
             case PATH -> {
                 MessagingTotals.Totals now = totals.compute();
-                queues(text, now);
-                node(text, now);
+                writeQueueTotals(text, now);
+                writeNode(text, now);
             }
             case PER_OBJECT -> {
-                ofQueues.perObject(text);
-                node(text, totals.compute());
+                queueMetrics.writePerObject(text);
+                writeNode(text, totals.compute());
             }
             case DETAILED ->
-                    ofQueues.detailed(
+                    queueMetrics.writeDetailed(
                             text,
                             Set.copyOf(query.getAll("family")),
                             Set.copyOf(query.getAll("vhost")));
@@ -67,14 +67,14 @@ public final class RabbitMetrics {
                 return null;
             }
         }
-        info(text);
+        writeInfo(text);
         return text.toString();
     }
 
-    private void info(MetricsText to) {
-        to.family("untyped", "rabbitmq_build_info", "RabbitMQ & Erlang/OTP version info")
+    private void writeInfo(RabbitMetricsWriter out) {
+        out.family("untyped", "rabbitmq_build_info", "RabbitMQ & Erlang/OTP version info")
                 .value(
-                        MetricsText.labels(
+                        RabbitMetricsWriter.labels(
                                 "rabbitmq_version",
                                 config.rabbitVersion(),
                                 "prometheus_plugin_version",
@@ -88,9 +88,9 @@ public final class RabbitMetrics {
                                 "product_name",
                                 "Mainstay"),
                         1);
-        to.family("untyped", "rabbitmq_identity_info", "RabbitMQ node & cluster identity info")
+        out.family("untyped", "rabbitmq_identity_info", "RabbitMQ node & cluster identity info")
                 .value(
-                        MetricsText.labels(
+                        RabbitMetricsWriter.labels(
                                 "rabbitmq_node",
                                 config.node(),
                                 "rabbitmq_cluster",
@@ -100,23 +100,23 @@ public final class RabbitMetrics {
                         1);
     }
 
-    private void node(MetricsText to, MessagingTotals.Totals now) {
-        Connected connected = Connected.of(messaging.clients());
-        clients(to, connected);
-        GlobalMetrics.write(
-                to, messaging.traffic(), now, connected.publishers(), connected.consumers());
-        to.gauge("rabbitmq_queues", "Queues available", now.queues());
-        to.gauge("rabbitmq_consumers", "Consumers currently connected", now.consumers());
-        to.counter(
+    private void writeNode(RabbitMetricsWriter out, MessagingTotals.Totals now) {
+        ConnectionTotals connectionTotals = ConnectionTotals.of(messaging.clients());
+        writeClients(out, connectionTotals);
+        RabbitGlobalMetrics.write(
+                out, messaging.traffic(), now, connectionTotals.publishers(), connectionTotals.consumers());
+        out.gauge("rabbitmq_queues", "Queues available", now.queues());
+        out.gauge("rabbitmq_consumers", "Consumers currently connected", now.consumers());
+        out.counter(
                 "mainstay_queue_messages_duplicates_total",
                 "Messages that a queue had and did not take again",
                 now.counts().duplicates());
-        resources(to);
-        process(to, connected);
+        writeResources(out);
+        writeProcess(out, connectionTotals);
     }
 
     /// Sums over what is connected.
-    private record Connected(
+    private record ConnectionTotals(
             long connections,
             long channels,
             long publishers,
@@ -126,7 +126,7 @@ public final class RabbitMetrics {
             long unacked,
             long unconfirmed) {
 
-        static Connected of(ClientConnections clients) {
+        static ConnectionTotals of(ClientConnections clients) {
             long connections = 0;
             long channels = 0;
             long publishers = 0;
@@ -147,7 +147,7 @@ public final class RabbitMetrics {
                     unconfirmed += channel.unconfirmed();
                 }
             }
-            return new Connected(
+            return new ConnectionTotals(
                     connections,
                     channels,
                     publishers,
@@ -159,119 +159,119 @@ public final class RabbitMetrics {
         }
     }
 
-    private static void clients(MetricsText to, Connected now) {
-        to.gauge("rabbitmq_connections", "Connections currently open", now.connections());
-        to.gauge("rabbitmq_channels", "Channels currently open", now.channels());
-        to.gauge(
+    private static void writeClients(RabbitMetricsWriter out, ConnectionTotals now) {
+        out.gauge("rabbitmq_connections", "Connections currently open", now.connections());
+        out.gauge("rabbitmq_channels", "Channels currently open", now.channels());
+        out.gauge(
                 "rabbitmq_connection_incoming_bytes",
                 "Bytes received on the connections that are open",
                 now.bytesIn());
-        to.gauge(
+        out.gauge(
                 "rabbitmq_connection_outgoing_bytes",
                 "Bytes sent on the connections that are open",
                 now.bytesOut());
-        to.gauge("rabbitmq_channel_consumers", "Consumers on channels", now.consumers());
-        to.gauge(
+        out.gauge("rabbitmq_channel_consumers", "Consumers on channels", now.consumers());
+        out.gauge(
                 "rabbitmq_channel_messages_unacked",
                 "Delivered but not yet acknowledged messages",
                 now.unacked());
-        to.gauge(
+        out.gauge(
                 "rabbitmq_channel_messages_unconfirmed",
                 "Published but not yet confirmed messages",
                 now.unconfirmed());
     }
 
     /// What has the same names as the figures of each queue.
-    private static void queues(MetricsText to, MessagingTotals.Totals now) {
-        to.gauge("rabbitmq_queue_consumers", "Consumers on queues", now.consumers());
-        to.gauge(
+    private static void writeQueueTotals(RabbitMetricsWriter out, MessagingTotals.Totals now) {
+        out.gauge("rabbitmq_queue_consumers", "Consumers on queues", now.consumers());
+        out.gauge(
                 "rabbitmq_queue_messages_ready",
                 "Messages ready to be delivered to consumers",
                 now.ready());
-        to.gauge(
+        out.gauge(
                 "rabbitmq_queue_messages_unacked",
                 "Messages delivered to consumers but not yet acknowledged",
                 now.unacked());
-        to.gauge(
+        out.gauge(
                 "rabbitmq_queue_messages",
                 "Sum of ready and unacknowledged messages",
                 now.ready() + now.unacked());
-        to.gauge(
+        out.gauge(
                 "rabbitmq_queue_messages_bytes",
                 "Size in bytes of ready and unacknowledged messages",
                 now.bytes());
-        to.counter(
+        out.counter(
                 "rabbitmq_queue_messages_published_total",
                 "Messages published to queues",
                 now.counts().published());
     }
 
-    private void resources(MetricsText to) {
-        NodeFacts facts = config.facts().get();
-        to.gauge(
+    private void writeResources(RabbitMetricsWriter out) {
+        RabbitNodeInfo info = config.nodeInfo().get();
+        out.gauge(
                 "rabbitmq_process_resident_memory_bytes",
                 "Memory used in bytes",
-                facts.memoryUsedBytes());
-        to.gauge(
+                info.memoryUsedBytes());
+        out.gauge(
                 "rabbitmq_resident_memory_limit_bytes",
                 "Memory high watermark in bytes",
-                facts.memoryLimitBytes());
-        to.gauge(
+                info.memoryLimitBytes());
+        out.gauge(
                 "rabbitmq_disk_space_available_bytes",
                 "Disk space available in bytes",
-                facts.diskFreeBytes());
-        to.gauge(
+                info.diskFreeBytes());
+        out.gauge(
                 "rabbitmq_disk_space_available_limit_bytes",
                 "Free disk space low watermark in bytes",
-                facts.diskLimitBytes());
-        alarm(to, "memory_used_watermark", facts.memoryAlarm());
-        alarm(to, "free_disk_space_watermark", facts.diskAlarm());
-        alarm(to, "file_descriptor_limit", false);
+                info.diskLimitBytes());
+        writeAlarm(out, "memory_used_watermark", info.memoryAlarm());
+        writeAlarm(out, "free_disk_space_watermark", info.diskAlarm());
+        writeAlarm(out, "file_descriptor_limit", false);
     }
 
-    private static void alarm(MetricsText to, String name, boolean rings) {
-        to.family("untyped", "rabbitmq_alarms_" + name, "1 if this alarm is in effect")
-                .value(rings ? 1 : 0);
+    private static void writeAlarm(RabbitMetricsWriter out, String name, boolean active) {
+        out.family("untyped", "rabbitmq_alarms_" + name, "1 if this alarm is in effect")
+                .value(active ? 1 : 0);
     }
 
-    private void process(MetricsText to, Connected connected) {
-        NodeFacts facts = config.facts().get();
-        ProcessFacts process = facts.process();
-        to.gauge(
+    private void writeProcess(RabbitMetricsWriter out, ConnectionTotals connectionTotals) {
+        RabbitNodeInfo info = config.nodeInfo().get();
+        ProcessFacts process = info.process();
+        out.gauge(
                 "rabbitmq_erlang_uptime_seconds",
                 "Node uptime",
-                (clock.wallMs() - facts.startedMs()) / 1e3);
-        to.gauge("rabbitmq_process_open_fds", "Open file descriptors", process.openFiles());
-        to.gauge("rabbitmq_process_max_fds", "Open file descriptors limit", process.maxFiles());
-        to.gauge(
+                (clock.wallMs() - info.startedMs()) / 1e3);
+        out.gauge("rabbitmq_process_open_fds", "Open file descriptors", process.openFiles());
+        out.gauge("rabbitmq_process_max_fds", "Open file descriptors limit", process.maxFiles());
+        out.gauge(
                 "rabbitmq_process_open_tcp_sockets",
                 "Open TCP sockets of AMQP's clients",
-                connected.connections());
-        to.gauge("rabbitmq_process_max_tcp_sockets", "Open TCP sockets limit", facts.maxClients());
-        to.gauge("rabbitmq_erlang_processes_used", "Threads of the process", process.threads());
-        to.gauge(
+                connectionTotals.connections());
+        out.gauge("rabbitmq_process_max_tcp_sockets", "Open TCP sockets limit", info.maxClients());
+        out.gauge("rabbitmq_erlang_processes_used", "Threads of the process", process.threads());
+        out.gauge(
                 "rabbitmq_erlang_processes_limit",
                 "Threads that the process may have",
                 process.maxThreads());
-        to.gauge(
+        out.gauge(
                 "rabbitmq_erlang_scheduler_run_queue",
                 "Threads that wait for a processor",
                 process.waiting());
-        to.counter(
+        out.counter(
                 "rabbitmq_erlang_gc_runs_total", "Collections of garbage", process.collections());
-        to.counter(
+        out.counter(
                 "rabbitmq_erlang_gc_reclaimed_bytes_total",
                 "Bytes freed by the garbage collector",
                 process.collectedBytes());
-        to.counter(
+        out.counter(
                 "rabbitmq_io_write_bytes_total",
                 "Bytes written to the journal",
                 process.journalBytes());
-        to.counter(
+        out.counter(
                 "rabbitmq_io_sync_ops_total",
                 "I/O sync operations of the journal",
                 process.syncs());
-        to.counter(
+        out.counter(
                 "rabbitmq_io_sync_time_seconds_total",
                 "Time that they took",
                 process.syncNanos() / 1e9);

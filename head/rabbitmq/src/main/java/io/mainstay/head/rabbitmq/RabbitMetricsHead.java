@@ -55,7 +55,7 @@ public final class RabbitMetricsHead implements Head {
                                 request,
                                 principal -> {
                                     switch (principal.role()) {
-                                        case ADMIN, OPERATOR, VIEWER -> answer(request, metrics);
+                                        case ADMIN, OPERATOR, VIEWER -> respond(request, metrics);
                                         case SERVICE, CLIENT ->
                                                 Answers.refuse(
                                                         request,
@@ -69,13 +69,13 @@ public final class RabbitMetricsHead implements Head {
         return new RabbitMetricsHead(server, web.endpoint(server.port()));
     }
 
-    private static void answer(HttpServerRequest request, RabbitMetrics metrics) {
+    private static void respond(HttpServerRequest request, RabbitMetrics metrics) {
         boolean read = request.method() == HttpMethod.GET || request.method() == HttpMethod.HEAD;
         if (!read) {
             Answers.refuse(request, 405, "GET only.");
             return;
         }
-        String text = metrics.text(String.valueOf(request.path()), request.params());
+        String text = metrics.render(String.valueOf(request.path()), request.params());
         if (text == null) {
             Answers.refuse(
                     request,

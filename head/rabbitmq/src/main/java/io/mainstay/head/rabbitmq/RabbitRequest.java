@@ -22,17 +22,17 @@ import java.util.function.Consumer;
 ///
 /// @param names what stands in the path where the route has names in braces, decoded
 record RabbitRequest(
-        HttpServerRequest http, Caller caller, Services services, Map<String, String> names) {
+        HttpServerRequest http, ManagementUser caller, ManagementServices services, Map<String, String> pathParams) {
 
     /// Something that may end in a refusal.
     interface Step<T> {
-        void take(T value) throws RefusedException;
+        void accept(T value) throws ManagementApiException;
     }
 
-    String name(String part) {
-        String name = names.get(part);
+    String pathParam(String paramName) {
+        String name = pathParams.get(paramName);
         if (name == null) {
-            throw new IllegalStateException("the route has no " + part);
+            throw new IllegalStateException("the route has no " + paramName);
         }
         return name;
     }
@@ -42,61 +42,61 @@ record RabbitRequest(
     }
 
     /// The virtual host that the path names.
-    VhostView vhost() throws RefusedException {
-        return vhost(name(Route.VHOST));
+    VhostView vhost() throws ManagementApiException {
+        return vhost(pathParam(ManagementRoute.VHOST));
     }
 
-    VhostView vhost(String name) throws RefusedException {
+    VhostView vhost(String name) throws ManagementApiException {
         VhostView vhost = view().vhost(name);
         if (vhost == null) {
-            throw RefusedException.notFound();
+            throw ManagementApiException.notFound();
         }
         return vhost;
     }
 
     /// Those that the caller sees.
-    List<VhostView> vhosts() {
+    List<VhostView> visibleVhosts() {
         TopologyView view = view();
-        return view.vhosts().stream().filter(vhost -> caller.sees(view, vhost.name())).toList();
+        return view.vhosts().stream().filter(vhost -> caller.canViewVhost(view, vhost.name())).toList();
     }
 
     /// All of them, or the one that the path names.
-    List<VhostView> vhostsOfPath() throws RefusedException {
-        return names.containsKey(Route.VHOST) ? List.of(vhost()) : vhosts();
+    List<VhostView> requestedVhosts() throws ManagementApiException {
+        return pathParams.containsKey(ManagementRoute.VHOST) ? List.of(vhost()) : visibleVhosts();
     }
 
     /// A parameter of the query, decoded; `null` if it is absent.
-    @Nullable String query(String name) throws RefusedException {
+    @Nullable String query(String name) throws ManagementApiException {
         try {
             return http.getParam(name);
-        } catch (IllegalArgumentException notPercentEncoded) {
-            throw RefusedException.bad("the query cannot be decoded");
+        } catch (IllegalArgumentException e) {
+            throw ManagementApiException.badRequest("the query cannot be decoded");
         }
     }
 
-    boolean flag(String name) throws RefusedException {
+    boolean flag(String name) throws ManagementApiException {
         return "true".equals(query(name));
     }
 
-    void needs(Operation operation, String resource) throws RefusedException {
-        caller.needs(view(), name(Route.VHOST), operation, resource);
+    void checkPermission(Operation operation, String resource) throws ManagementApiException {
+        caller.checkPermission(view(), pathParam(ManagementRoute.VHOST), operation, resource);
     }
 
-    void answer(int status, Object value) {
-        Json.answer(http, status, value);
+    void respond(int status, Object value) {
+        RabbitJsonResponses.send(http, status, value);
     }
 
     /// A list, with the parameters that lists take.
-    void list(List<Map<String, @Nullable Object>> items) throws RefusedException {
-        answer(200, Listing.of(items, this::query));
+    void respondList(List<Map<String, @Nullable Object>> items) throws ManagementApiException {
+        respond(200, RabbitListQuery.apply(items, this::query));
     }
 
     /// One item, of which `columns` may take a part.
-    void item(Map<String, @Nullable Object> item) throws RefusedException {
-        answer(200, Listing.columns(List.of(item), this::query).getFirst());
+    void respondItem(Map<String, @Nullable Object> item) throws ManagementApiException {
+        respond(200, RabbitListQuery.selectColumns(List.of(item), this::query).getFirst());
     }
 
-    void empty(int status) {
+    void respondEmpty(int status) {
         if (!http.response().ended() && !http.response().closed()) {
             http.response()
                     .setStatusCode(status)
@@ -105,12 +105,12 @@ record RabbitRequest(
         }
     }
 
-    void refuse(RefusedException refused) {
-        Json.error(http, refused.status(), refused.error(), refused.reason());
+    void respondError(ManagementApiException rejected) {
+        RabbitJsonResponses.sendError(http, rejected.status(), rejected.error(), rejected.reason());
     }
 
-    void body(int maxBytes, Step<Body> then) {
-        Bodies.read(http, maxBytes, bytes -> run(() -> then.take(Body.parse(bytes))));
+    void readBody(int maxBytes, Step<RabbitJsonBody> then) {
+        Bodies.read(http, maxBytes, bytes -> run(() -> then.accept(RabbitJsonBody.parse(bytes))));
     }
 
     /// Where sessions of this request live.
@@ -122,45 +122,45 @@ record RabbitRequest(
     /// A consumer that any thread may call; what it is given is handled on this request's event loop.
     <T> Consumer<T> onLoop(Step<T> then) {
         Executor loop = loop();
-        return value -> loop.execute(() -> run(() -> then.take(value)));
+        return value -> loop.execute(() -> run(() -> then.accept(value)));
     }
 
-    private interface Work {
-        void run() throws RefusedException;
+    private interface Action {
+        void run() throws ManagementApiException;
     }
 
-    private void run(Work work) {
+    private void run(Action action) {
         try {
-            work.run();
-        } catch (RefusedException refused) {
-            refuse(refused);
-        } catch (RuntimeException broken) {
-            RabbitCalls.broken(http, broken);
+            action.run();
+        } catch (ManagementApiException rejected) {
+            respondError(rejected);
+        } catch (RuntimeException e) {
+            RabbitCalls.sendInternalError(http, e);
         }
     }
 
     /// Runs what does not throw but for refusals, for callbacks of sessions.
-    <T> Consumer<T> here(Step<T> then) {
-        return value -> run(() -> then.take(value));
+    <T> Consumer<T> guarded(Step<T> then) {
+        return value -> run(() -> then.accept(value));
     }
 
     /// Changes the topology; `then` runs if it is done, and a refusal is answered.
-    void change(TopologyChange change, Step<TopologyOutcome.Done> then) {
+    void changeTopology(TopologyChange change, Step<TopologyOutcome.Done> then) {
         await(
                 services.messaging().topology().change(change),
-                outcome -> then.take(Outcomes.done(outcome)));
+                outcome -> then.accept(RabbitErrorMapper.requireDone(outcome)));
     }
 
     <T> void await(CompletableFuture<T> future, Step<T> then) {
         Executor loop = loop();
         future.whenComplete(
-                (value, failed) ->
+                (value, error) ->
                         loop.execute(
                                 () -> {
-                                    if (failed != null) {
-                                        RabbitCalls.broken(http, failed);
+                                    if (error != null) {
+                                        RabbitCalls.sendInternalError(http, error);
                                     } else {
-                                        run(() -> then.take(value));
+                                        run(() -> then.accept(value));
                                     }
                                 }));
     }

@@ -2,7 +2,7 @@ package io.mainstay.head.rabbitmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.head.rabbitmq.RabbitFixture.Answer;
+import io.mainstay.head.rabbitmq.RabbitFixture.Response;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,17 +34,17 @@ class DefinitionsTest {
     }
 
     @Test
-    void whatThisNodeWroteChangesNoUser() throws Exception {
+    void importingOwnExportChangesNoUser() throws Exception {
         node.put("/api/users/ann", "{\"password\":\"x\",\"tags\":\"monitoring\"}");
         var before = node.access.users();
-        Answer written = node.get("/api/definitions");
+        Response written = node.get("/api/definitions");
         assertThat(node.post("/api/definitions", written.http().body()).status()).isEqualTo(204);
         assertThat(node.access.users()).isEqualTo(before);
     }
 
     @Test
-    void aRealExportLoadsUnchangedAndWhatIsLeftOutIsNamed() throws Exception {
-        Answer loaded =
+    void realExportIsImportedAndSkippedItemsAreReported() throws Exception {
+        Response loaded =
                 node.post("/api/definitions", RabbitFixture.resource("definitions-3.10.json"));
         assertThat(loaded.status()).as(loaded.http().body()).isEqualTo(204);
         assertThat(node.get("/api/vhost-limits/orders").json().toString())
@@ -61,7 +61,7 @@ class DefinitionsTest {
         assertThat(node.get("/api/topic-permissions/orders/shop").json().size()).isEqualTo(1);
 
         // What is in the virtual host.
-        Answer orders = node.get("/api/queues/orders/orders");
+        Response orders = node.get("/api/queues/orders/orders");
         assertThat(orders.json().path("type").stringValue()).isEqualTo("quorum");
         assertThat(orders.json().path("operator_policy").stringValue()).isEqualTo("roof");
         assertThat(
@@ -94,9 +94,9 @@ class DefinitionsTest {
     }
 
     @Test
-    void whatRabbitMqCtlExportsLoadsWhole() throws Exception {
+    void rabbitMqCtlExportIsImportedCompletely() throws Exception {
         String file = RabbitFixture.resource("definitions-4.2.json");
-        Answer loaded = node.post("/api/definitions", file);
+        Response loaded = node.post("/api/definitions", file);
         assertThat(loaded.status()).as(loaded.http().body()).isEqualTo(200);
         assertThat(loaded.json().path("left_out").toString())
                 .isEqualTo("[\"virtual host safe is not protected from deletion here\"]");
@@ -140,16 +140,16 @@ class DefinitionsTest {
     }
 
     @Test
-    void whatIsExportedHereLoadsElsewhereAndIsTheSame() throws Exception {
+    void exportRoundTripsThroughAnotherNode() throws Exception {
         node.post("/api/definitions", RabbitFixture.resource("definitions-3.10.json"));
         // A password that is kept in our own form by now.
         node.call("mon:mon", "GET", "/api/whoami", null);
-        Answer exported = node.get("/api/definitions");
+        Response exported = node.get("/api/definitions");
         assertThat(exported.status()).isEqualTo(200);
         try (RabbitFixture other = new RabbitFixture(otherDirectory)) {
-            Answer loaded = other.post("/api/definitions", exported.http().body());
+            Response loaded = other.post("/api/definitions", exported.http().body());
             assertThat(loaded.status()).as(loaded.http().body()).isEqualTo(204);
-            Answer again = other.get("/api/definitions");
+            Response again = other.get("/api/definitions");
             for (String part :
                     new String[] {
                         "vhosts",
@@ -168,46 +168,46 @@ class DefinitionsTest {
     }
 
     @Test
-    void oneVirtualHostIsLoadedIntoAnother() throws Exception {
+    void oneVirtualHostIsImportedIntoAnother() throws Exception {
         node.put("/api/vhosts/copy", "{}");
         String definitions = RabbitFixture.resource("definitions-vhost-3.10.json");
         assertThat(node.post("/api/definitions/copy", definitions).status()).isEqualTo(204);
         assertThat(node.get("/api/queues/copy").json().size()).isEqualTo(3);
         assertThat(node.get("/api/operator-policies/copy").json().size()).isEqualTo(1);
-        Answer exported = node.get("/api/definitions/copy");
+        Response exported = node.get("/api/definitions/copy");
         assertThat(exported.json().path("queues").size()).isEqualTo(3);
         assertThat(exported.json().path("queues").path(0).has("vhost")).isFalse();
         assertThat(node.post("/api/definitions/none", "{}").status()).isEqualTo(404);
     }
 
     @Test
-    void whatIsRefusedIsNamedAndDoesNotKeepTheOthersBack() throws Exception {
-        Answer answer =
+    void rejectedItemsAreReportedAndDoNotStopTheImport() throws Exception {
+        Response response =
                 node.post(
                         "/api/definitions",
                         """
                         {"queues":[{"name":"nv","vhost":"zz"},{"name":"good","vhost":"/"}],
                          "exchanges":[{"name":"odd","vhost":"/","type":"x-random"}],
                          "parameters":[{"component":"shovel","name":"s","vhost":"/","value":{}}]}""");
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.reason())
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.reason())
                 .contains("2 of 3", "queue nv of zz", "exchange odd of /", "x-random");
         assertThat(node.get("/api/queues/%2F/good").status()).isEqualTo(200);
     }
 
     @Test
-    void aFileOfTheWrongFormChangesNothing() throws Exception {
-        Answer answer =
+    void malformedFileChangesNothing() throws Exception {
+        Response response =
                 node.post(
                         "/api/definitions",
                         "{\"queues\":[{\"name\":\"good\",\"vhost\":\"/\"}],\"bindings\":[{\"vhost\":\"/\"}]}");
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.reason()).isEqualTo("bindings[0]: key_missing: source");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.reason()).isEqualTo("bindings[0]: key_missing: source");
         assertThat(node.get("/api/queues/%2F/good").status()).isEqualTo(404);
     }
 
     @Test
-    void aDelayedExchangeIsLoadedShownAndExported() throws Exception {
+    void delayedExchangeIsImportedListedAndExported() throws Exception {
         String exchange =
                 "{\"exchanges\":[{\"name\":\"later\",\"vhost\":\"/\",\"type\":\"x-delayed-message\",\"durable\":true,\"auto_delete\":false,"
                         + "\"internal\":false,\"arguments\":{\"x-delayed-type\":\"topic\"}}]}";
@@ -232,15 +232,15 @@ class DefinitionsTest {
                 "\"metadata\":{\"description\":\"of the shop\",\"tags\":[\"eu\"],\"default_queue_type\":\"quorum\"}",
                 "\"default_queue_type\":\"rabbit_quorum_queue\",\"metadata\":{}"
             })
-    void queuesBecomeWhatTheirVirtualHostSays(String said) throws Exception {
+    void queuesUseTheDefaultTypeOfTheirVirtualHost(String attributes) throws Exception {
         String file =
                 """
                 {"vhosts":[{"name":"shop","description":"of the shop","tags":["eu"],%s}],
                  "queues":[{"name":"orders","vhost":"shop","durable":true,"arguments":{"x-queue-type":"quorum"}},
                            {"name":"plain","vhost":"shop","durable":true,"type":"classic","arguments":{}},
                            {"name":"open","vhost":"shop","durable":true,"arguments":{}}]}"""
-                        .formatted(said);
-        Answer loaded = node.post("/api/definitions", file);
+                        .formatted(attributes);
+        Response loaded = node.post("/api/definitions", file);
         assertThat(loaded.status()).as(loaded.http().body()).isEqualTo(204);
         assertThat(typeOf("shop/orders")).isEqualTo("quorum");
         assertThat(typeOf("shop/plain")).isEqualTo("classic");
@@ -276,7 +276,7 @@ class DefinitionsTest {
     }
 
     @Test
-    void aVirtualHostKeepsWhatAPutDoesNotSay() throws Exception {
+    void putKeepsOmittedVirtualHostAttributes() throws Exception {
         node.put(
                 "/api/vhosts/shop",
                 "{\"description\":\"d\",\"tags\":\"a,b\",\"default_queue_type\":\"stream\"}");
@@ -289,14 +289,14 @@ class DefinitionsTest {
         vhost = node.get("/api/vhosts/shop").json();
         assertThat(vhost.path("default_queue_type").stringValue()).isEqualTo("undefined");
         assertThat(vhost.path("tags").toString()).isEqualTo("[]");
-        Answer wrong = node.put("/api/vhosts/shop", "{\"default_queue_type\":\"fast\"}");
+        Response wrong = node.put("/api/vhosts/shop", "{\"default_queue_type\":\"fast\"}");
         assertThat(wrong.status()).isEqualTo(400);
         assertThat(wrong.reason()).contains("fast", "quorum");
     }
 
     @Test
-    void whatHasNoCounterpartIsNamed() throws Exception {
-        Answer loaded =
+    void unsupportedItemsAreReported() throws Exception {
+        Response loaded =
                 node.post(
                         "/api/definitions",
                         """
@@ -311,7 +311,7 @@ class DefinitionsTest {
 
     /// `undefined` is RabbitMQ's word; a file that is read again says what it is.
     @Test
-    void anArgumentWithoutValueIsShownAsRabbitMqDoes() throws Exception {
+    void voidArgumentIsRenderedAsInRabbitMq() throws Exception {
         node.put("/api/queues/%2F/q", "{}");
         node.post(
                 "/api/bindings/%2F/e/amq.headers/q/q",

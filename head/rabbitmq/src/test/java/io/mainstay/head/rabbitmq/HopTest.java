@@ -170,7 +170,7 @@ class HopTest {
 
     @Test
     void connectionsChannelsAndConsumers() throws Exception {
-        FakeConnection connection = new FakeConnection("guest", 40_000);
+        FakeClientConnection connection = new FakeClientConnection("guest", 40_000);
         node.messaging.clients().onOpened(connection);
         assertThat(client.getConnections())
                 .singleElement()
@@ -182,6 +182,6 @@ class HopTest {
         assertThat(client.getConsumers("/")).hasSize(1);
         assertThat(client.getConnectionsOfUser("guest")).hasSize(1);
         client.closeConnection(connection.name(), "bye");
-        assertThat(connection.closedBecause).isEqualTo("bye");
+        assertThat(connection.closeReason).isEqualTo("bye");
     }
 }

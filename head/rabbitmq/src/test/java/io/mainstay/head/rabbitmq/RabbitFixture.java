@@ -4,7 +4,7 @@ import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.ProcessFacts;
-import io.mainstay.head.rabbitmq.NodeFacts.Listener;
+import io.mainstay.head.rabbitmq.RabbitNodeInfo.Listener;
 import io.mainstay.head.web.EventLoops;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.kernel.cluster.SlotMap;
@@ -53,7 +53,7 @@ final class RabbitFixture implements AutoCloseable {
     static final String NODE = "rabbit@here";
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     final AccessService access;
     final MessagingService messaging;
@@ -70,7 +70,7 @@ final class RabbitFixture implements AutoCloseable {
     private final RabbitMetricsHead metricsHead;
 
     /// @param json of the body; missing if it is none
-    record Answer(HttpResponse<String> http, JsonNode json) {
+    record Response(HttpResponse<String> http, JsonNode json) {
         int status() {
             return http.statusCode();
         }
@@ -109,14 +109,14 @@ final class RabbitFixture implements AutoCloseable {
                                             List.of(messaging.machineFor(group));
                                 });
         groups.start();
-        if (!groups.awaitReady(PATIENCE)) {
+        if (!groups.awaitReady(TIMEOUT)) {
             throw new AssertionError("the raft groups were not ready");
         }
         access = AccessService.open(platform, groups.meta(), users);
         TopologyService topology =
                 new TopologyService(groups.meta(), groups.nodeId(), topologyMachine);
         topology.boot().get(60, TimeUnit.SECONDS);
-        if (!messaging.start(groups, topology, topologyMachine::addWatcher, PATIENCE)) {
+        if (!messaging.start(groups, topology, topologyMachine::addWatcher, TIMEOUT)) {
             throw new AssertionError("messaging did not start");
         }
         RabbitHeadConfig config =
@@ -130,7 +130,7 @@ final class RabbitFixture implements AutoCloseable {
                         1 << 20,
                         1_800_000,
                         () -> alarm,
-                        this::facts);
+                        this::nodeInfo);
         MessagingTotals totals = new MessagingTotals(messaging, platform.clock());
         AccessAuthenticator authenticator = new AccessAuthenticator(access, false);
         head =
@@ -173,10 +173,10 @@ final class RabbitFixture implements AutoCloseable {
     }
 
     /// Far away, if a test does not say otherwise.
-    volatile long certificateEndsMs = Long.MAX_VALUE;
+    volatile long certificateExpiresMs = Long.MAX_VALUE;
 
-    private NodeFacts facts() {
-        return new NodeFacts(
+    private RabbitNodeInfo nodeInfo() {
+        return new RabbitNodeInfo(
                 1,
                 100,
                 1000,
@@ -202,7 +202,7 @@ final class RabbitFixture implements AutoCloseable {
                         6_000_000,
                         new ProcessFacts.Memory(300, 400, 100, 50, 1_000)),
                 100,
-                new NodeFacts.Certificate("/etc/node.pem", certificateEndsMs),
+                new RabbitNodeInfo.Certificate("/etc/node.pem", certificateExpiresMs),
                 List.of());
     }
 
@@ -215,30 +215,30 @@ final class RabbitFixture implements AutoCloseable {
     }
 
     /// As guest.
-    Answer get(String path) throws Exception {
+    Response get(String path) throws Exception {
         return call(GUEST, "GET", path, null);
     }
 
-    Answer put(String path, String body) throws Exception {
+    Response put(String path, String body) throws Exception {
         return call(GUEST, "PUT", path, body);
     }
 
-    Answer post(String path, String body) throws Exception {
+    Response post(String path, String body) throws Exception {
         return call(GUEST, "POST", path, body);
     }
 
-    Answer delete(String path) throws Exception {
+    Response delete(String path) throws Exception {
         return call(GUEST, "DELETE", path, null);
     }
 
     /// @param credentials name and password with a colon between, `null`: none
     /// @param path from `/api` on, or a whole URL
-    Answer call(@Nullable String credentials, String method, String path, @Nullable String body)
+    Response call(@Nullable String credentials, String method, String path, @Nullable String body)
             throws Exception {
         return call(credentials, method, path, body, Map.of());
     }
 
-    Answer call(
+    Response call(
             @Nullable String credentials,
             String method,
             String path,
@@ -268,7 +268,7 @@ final class RabbitFixture implements AutoCloseable {
         } catch (JacksonException notJson) {
             json = MissingNode.getInstance();
         }
-        return new Answer(response, json);
+        return new Response(response, json);
     }
 
     static String resource(String name) throws IOException {

@@ -39,7 +39,7 @@ final class SeataLogin {
     void check(SeataRequest.Register register, String host, Executor loop, Consumer<String> done) {
         Identity key = new Identity(host, register.application(), register.group());
         Matcher accessKey = ACCESS_KEY.matcher(register.extra());
-        if (!authenticator.required()) {
+        if (!authenticator.isRequired()) {
             done.accept("");
         } else if (accessKey.find()) {
             authenticator.check(

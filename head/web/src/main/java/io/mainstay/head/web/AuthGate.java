@@ -74,14 +74,14 @@ public final class AuthGate {
         Credentials credentials =
                 Credentials.parse(request.headers().get(HttpHeaders.AUTHORIZATION));
         if (credentials == null) {
-            if (authenticator.required()) {
+            if (authenticator.isRequired()) {
                 refusal.refuse(request, 401, MISSING);
             } else {
                 then.handle(Principal.ANONYMOUS);
             }
             return;
         }
-        Verdict known = authenticator.known(credentials);
+        Verdict known = authenticator.checkFast(credentials);
         if (known instanceof Verdict.Unsure) {
             ask(request, credentials, then);
         } else {

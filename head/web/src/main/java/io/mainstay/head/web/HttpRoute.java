@@ -15,7 +15,7 @@ public interface HttpRoute {
     /// Begins with `/`; a part in braces stands for any one part.
     String path();
 
-    default boolean takes(HttpMethod asked) {
+    default boolean acceptsMethod(HttpMethod asked) {
         return asked.equals(method());
     }
 

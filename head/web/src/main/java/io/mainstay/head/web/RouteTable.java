@@ -24,7 +24,7 @@ public record RouteTable<R extends HttpRoute>(List<R> routes) {
     /// @param parts decoded, of the request: [PathParts]
     public @Nullable Found<R> find(HttpMethod method, List<String> parts) {
         for (R route : routes) {
-            List<String> names = route.takes(method) ? route.match(parts) : null;
+            List<String> names = route.acceptsMethod(method) ? route.match(parts) : null;
             if (names != null) {
                 return new Found<>(route, names);
             }

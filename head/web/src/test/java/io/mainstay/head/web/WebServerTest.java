@@ -284,12 +284,12 @@ class WebServerTest {
     /// Knows one password by heart and looks another one up.
     private static final class OneUser implements Authenticator {
         @Override
-        public boolean required() {
+        public boolean isRequired() {
             return true;
         }
 
         @Override
-        public Verdict known(Credentials credentials) {
+        public Verdict checkFast(Credentials credentials) {
             return switch (credentials) {
                 case Credentials.Basic(String user, String password)
                         when password.equals("known") ->

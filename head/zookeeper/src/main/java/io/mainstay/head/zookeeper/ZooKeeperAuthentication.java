@@ -75,12 +75,12 @@ final class ZooKeeperAuthentication {
     private void authenticate(int xid, String scheme, byte[] authData, PendingRequest request) {
         String pair = new String(authData, StandardCharsets.UTF_8);
         int colon = pair.indexOf(':');
-        if (!scheme.equals("digest") || colon < 0 || !head.authenticator().required()) {
+        if (!scheme.equals("digest") || colon < 0 || !head.authenticator().isRequired()) {
             respond(xid, scheme, identities.authenticate(scheme, authData), request);
             return;
         }
         var credentials = new Credentials.Basic(pair.substring(0, colon), pair.substring(colon + 1));
-        Verdict fastResult = head.authenticator().known(credentials);
+        Verdict fastResult = head.authenticator().checkFast(credentials);
         if (fastResult instanceof Verdict.Unsure) {
             head.authenticator()
                     .check(

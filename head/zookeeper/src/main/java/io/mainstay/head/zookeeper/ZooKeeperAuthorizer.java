@@ -25,14 +25,14 @@ final class ZooKeeperAuthorizer {
     private @Nullable Principal currentPrincipal() {
         long current = authenticator.revision();
         if (loggedIn != null && revision != current) {
-            loggedIn = authenticator.now(loggedIn);
+            loggedIn = authenticator.refresh(loggedIn);
             revision = current;
         }
         return loggedIn;
     }
 
     boolean canRead() {
-        if (!authenticator.required()) {
+        if (!authenticator.isRequired()) {
             return true;
         }
         Principal principal = currentPrincipal();
@@ -44,7 +44,7 @@ final class ZooKeeperAuthorizer {
     }
 
     boolean canWrite() {
-        if (!authenticator.required()) {
+        if (!authenticator.isRequired()) {
             return true;
         }
         Principal principal = currentPrincipal();

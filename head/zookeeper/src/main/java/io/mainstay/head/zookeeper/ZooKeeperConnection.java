@@ -272,7 +272,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     private void handleFourLetterCommand(String command) {
         byte[] response =
-                head.fourLetterCommands().execute(command, head.authenticator().required()).getBytes(StandardCharsets.UTF_8);
+                head.fourLetterCommands().execute(command, head.authenticator().isRequired()).getBytes(StandardCharsets.UTF_8);
         channel()
                 .writeAndFlush(Unpooled.wrappedBuffer(response))
                 .addListener(ChannelFutureListener.CLOSE);

@@ -5,40 +5,40 @@ public final class AmqpException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final ReplyCode code;
-    private final boolean taken;
-    private final boolean unknown;
+    private final boolean heldByOther;
+    private final boolean unknownLocally;
 
     /// @param sentence for the client, without the name of the code
-    public AmqpException(ReplyCode code, String sentence) {
-        this(code, sentence, false);
+    public AmqpException(ReplyCode code, String message) {
+        this(code, message, false);
     }
 
     /// @param taken see [#taken]
-    public AmqpException(ReplyCode code, String sentence, boolean taken) {
-        this(code, sentence, taken, false);
+    public AmqpException(ReplyCode code, String message, boolean heldByOther) {
+        this(code, message, heldByOther, false);
     }
 
-    private AmqpException(ReplyCode code, String sentence, boolean taken, boolean unknown) {
+    private AmqpException(ReplyCode code, String message, boolean heldByOther, boolean unknownLocally) {
         // What clients do wrong is no news for the log: no stack.
-        super(sentence, null, false, false);
+        super(message, null, false, false);
         this.code = code;
-        this.taken = taken;
-        this.unknown = unknown;
+        this.heldByOther = heldByOther;
+        this.unknownLocally = unknownLocally;
     }
 
     /// This node does not know what the client names, 404; see [#unknown()].
-    public static AmqpException unknown(String sentence) {
-        return new AmqpException(ReplyCode.NOT_FOUND, sentence, false, true);
+    public static AmqpException unknownLocally(String message) {
+        return new AmqpException(ReplyCode.NOT_FOUND, message, false, true);
     }
 
     /// Whether another client has what this one wants: if that one is gone, it is free in a moment.
-    public boolean taken() {
-        return taken;
+    public boolean isHeldByOther() {
+        return heldByOther;
     }
 
     /// Whether another node may know what is not there for this one, which may be a moment behind.
-    public boolean unknown() {
-        return unknown;
+    public boolean unknownLocally() {
+        return unknownLocally;
     }
 
     public ReplyCode code() {

@@ -17,14 +17,14 @@ public final class FrameType {
     public static final int END = 0xCE;
 
     /// Bytes in front of the payload.
-    public static final int HEAD_BYTES = 7;
+    public static final int HEADER_BYTES = 7;
 
     /// Bytes of a frame that are not payload.
-    public static final int FRAMING_BYTES = HEAD_BYTES + 1;
+    public static final int FRAMING_BYTES = HEADER_BYTES + 1;
 
     private FrameType() {}
 
-    static boolean known(int type) {
+    static boolean isKnown(int type) {
         return type == METHOD || type == HEADER || type == BODY || type == HEARTBEAT;
     }
 }

@@ -27,7 +27,7 @@ public final class MethodDecoder {
 
     /// @param payload a whole method frame's payload; its position is moved
     /// @throws AmqpException 502 if the arguments cannot be read, 503 if clients send no such method
-    public static Method decode(ByteBuffer payload) throws AmqpException {
+    public static AmqpMethod decode(ByteBuffer payload) throws AmqpException {
         int id = id(payload);
         if (id == 0) {
             throw new AmqpException(
@@ -37,46 +37,46 @@ public final class MethodDecoder {
         }
         payload.position(payload.position() + 4);
         try {
-            return method(id, new Arguments(payload));
-        } catch (FieldTableException unreadable) {
+            return decodeMethod(id, new ArgumentReader(payload));
+        } catch (FieldTableException e) {
             throw new AmqpException(
                     ReplyCode.SYNTAX_ERROR,
                     "method %s.%s: %s"
                             .formatted(
                                     MethodId.classOf(id),
                                     MethodId.methodOf(id),
-                                    unreadable.getMessage()));
+                                    e.getMessage()));
         }
     }
 
-    private static Method method(int id, Arguments in) throws FieldTableException, AmqpException {
+    private static AmqpMethod decodeMethod(int id, ArgumentReader in) throws FieldTableException, AmqpException {
         return switch (id) {
             case MethodId.BASIC_PUBLISH -> {
-                in.reserved();
+                in.skipReserved();
                 String exchange = in.shortString();
                 String routingKey = in.shortString();
                 int bits = in.octet();
-                yield new Method.BasicPublish(exchange, routingKey, bit(bits, 0), bit(bits, 1));
+                yield new AmqpMethod.BasicPublish(exchange, routingKey, bit(bits, 0), bit(bits, 1));
             }
-            case MethodId.BASIC_ACK -> new Method.BasicAck(in.longLong(), bit(in.octet(), 0));
+            case MethodId.BASIC_ACK -> new AmqpMethod.BasicAck(in.longLong(), bit(in.octet(), 0));
             case MethodId.BASIC_NACK -> {
                 long tag = in.longLong();
                 int bits = in.octet();
-                yield new Method.BasicNack(tag, bit(bits, 0), bit(bits, 1));
+                yield new AmqpMethod.BasicNack(tag, bit(bits, 0), bit(bits, 1));
             }
-            case MethodId.BASIC_REJECT -> new Method.BasicReject(in.longLong(), bit(in.octet(), 0));
+            case MethodId.BASIC_REJECT -> new AmqpMethod.BasicReject(in.longLong(), bit(in.octet(), 0));
             case MethodId.BASIC_GET -> {
-                in.reserved();
-                yield new Method.BasicGet(in.shortString(), bit(in.octet(), 0));
+                in.skipReserved();
+                yield new AmqpMethod.BasicGet(in.shortString(), bit(in.octet(), 0));
             }
             case MethodId.BASIC_QOS ->
-                    new Method.BasicQos(in.uint32(), in.uint16(), bit(in.octet(), 0));
+                    new AmqpMethod.BasicQos(in.uint32(), in.uint16(), bit(in.octet(), 0));
             case MethodId.BASIC_CONSUME -> {
-                in.reserved();
+                in.skipReserved();
                 String queue = in.shortString();
                 String tag = in.shortString();
                 int bits = in.octet();
-                yield new Method.BasicConsume(
+                yield new AmqpMethod.BasicConsume(
                         queue,
                         tag,
                         bit(bits, 0),
@@ -86,64 +86,64 @@ public final class MethodDecoder {
                         in.table());
             }
             case MethodId.BASIC_CANCEL ->
-                    new Method.BasicCancel(in.shortString(), bit(in.octet(), 0));
-            case MethodId.BASIC_CANCEL_OK -> new Method.BasicCancelOk(in.shortString());
-            case MethodId.BASIC_RECOVER_ASYNC -> new Method.BasicRecoverAsync(bit(in.octet(), 0));
-            case MethodId.BASIC_RECOVER -> new Method.BasicRecover(bit(in.octet(), 0));
-            case MethodId.CONFIRM_SELECT -> new Method.ConfirmSelect(bit(in.octet(), 0));
-            case MethodId.TX_SELECT -> new Method.TxSelect();
-            case MethodId.TX_COMMIT -> new Method.TxCommit();
-            case MethodId.TX_ROLLBACK -> new Method.TxRollback();
+                    new AmqpMethod.BasicCancel(in.shortString(), bit(in.octet(), 0));
+            case MethodId.BASIC_CANCEL_OK -> new AmqpMethod.BasicCancelOk(in.shortString());
+            case MethodId.BASIC_RECOVER_ASYNC -> new AmqpMethod.BasicRecoverAsync(bit(in.octet(), 0));
+            case MethodId.BASIC_RECOVER -> new AmqpMethod.BasicRecover(bit(in.octet(), 0));
+            case MethodId.CONFIRM_SELECT -> new AmqpMethod.ConfirmSelect(bit(in.octet(), 0));
+            case MethodId.TX_SELECT -> new AmqpMethod.TxSelect();
+            case MethodId.TX_COMMIT -> new AmqpMethod.TxCommit();
+            case MethodId.TX_ROLLBACK -> new AmqpMethod.TxRollback();
             default ->
                     switch (MethodId.classOf(id)) {
-                        case 10 -> connection(id, in);
-                        case 20, 30 -> channel(id, in);
-                        case 40 -> exchange(id, in);
-                        case 50 -> queue(id, in);
-                        default -> throw unknown(id);
+                        case 10 -> decodeConnection(id, in);
+                        case 20, 30 -> decodeChannel(id, in);
+                        case 40 -> decodeExchange(id, in);
+                        case 50 -> decodeQueue(id, in);
+                        default -> throw unknownMethod(id);
                     };
         };
     }
 
-    private static Method connection(int id, Arguments in)
+    private static AmqpMethod decodeConnection(int id, ArgumentReader in)
             throws FieldTableException, AmqpException {
         return switch (id) {
             case MethodId.CONNECTION_START_OK ->
-                    new Method.ConnectionStartOk(
+                    new AmqpMethod.ConnectionStartOk(
                             in.table(), in.shortString(), in.longString(), in.shortString());
-            case MethodId.CONNECTION_SECURE_OK -> new Method.ConnectionSecureOk(in.longString());
+            case MethodId.CONNECTION_SECURE_OK -> new AmqpMethod.ConnectionSecureOk(in.longString());
             case MethodId.CONNECTION_TUNE_OK ->
-                    new Method.ConnectionTuneOk(in.uint16(), in.uint32(), in.uint16());
-            case MethodId.CONNECTION_OPEN -> new Method.ConnectionOpen(in.shortString());
+                    new AmqpMethod.ConnectionTuneOk(in.uint16(), in.uint32(), in.uint16());
+            case MethodId.CONNECTION_OPEN -> new AmqpMethod.ConnectionOpen(in.shortString());
             case MethodId.CONNECTION_CLOSE ->
-                    new Method.ConnectionClose(in.uint16(), in.shortString());
-            case MethodId.CONNECTION_CLOSE_OK -> new Method.ConnectionCloseOk();
+                    new AmqpMethod.ConnectionClose(in.uint16(), in.shortString());
+            case MethodId.CONNECTION_CLOSE_OK -> new AmqpMethod.ConnectionCloseOk();
             case MethodId.CONNECTION_UPDATE_SECRET ->
-                    new Method.ConnectionUpdateSecret(in.longString(), in.shortString());
-            default -> throw unknown(id);
+                    new AmqpMethod.ConnectionUpdateSecret(in.longString(), in.shortString());
+            default -> throw unknownMethod(id);
         };
     }
 
-    private static Method channel(int id, Arguments in) throws FieldTableException, AmqpException {
+    private static AmqpMethod decodeChannel(int id, ArgumentReader in) throws FieldTableException, AmqpException {
         return switch (id) {
-            case MethodId.CHANNEL_OPEN -> new Method.ChannelOpen();
-            case MethodId.CHANNEL_FLOW -> new Method.ChannelFlow(bit(in.octet(), 0));
-            case MethodId.CHANNEL_FLOW_OK -> new Method.ChannelFlowOk(bit(in.octet(), 0));
-            case MethodId.CHANNEL_CLOSE -> new Method.ChannelClose(in.uint16(), in.shortString());
-            case MethodId.CHANNEL_CLOSE_OK -> new Method.ChannelCloseOk();
-            case MethodId.ACCESS_REQUEST -> new Method.AccessRequest();
-            default -> throw unknown(id);
+            case MethodId.CHANNEL_OPEN -> new AmqpMethod.ChannelOpen();
+            case MethodId.CHANNEL_FLOW -> new AmqpMethod.ChannelFlow(bit(in.octet(), 0));
+            case MethodId.CHANNEL_FLOW_OK -> new AmqpMethod.ChannelFlowOk(bit(in.octet(), 0));
+            case MethodId.CHANNEL_CLOSE -> new AmqpMethod.ChannelClose(in.uint16(), in.shortString());
+            case MethodId.CHANNEL_CLOSE_OK -> new AmqpMethod.ChannelCloseOk();
+            case MethodId.ACCESS_REQUEST -> new AmqpMethod.AccessRequest();
+            default -> throw unknownMethod(id);
         };
     }
 
-    private static Method exchange(int id, Arguments in) throws FieldTableException, AmqpException {
-        in.reserved();
+    private static AmqpMethod decodeExchange(int id, ArgumentReader in) throws FieldTableException, AmqpException {
+        in.skipReserved();
         switch (id) {
             case MethodId.EXCHANGE_DECLARE -> {
                 String exchange = in.shortString();
                 String type = in.shortString();
                 int bits = in.octet();
-                return new Method.ExchangeDeclare(
+                return new AmqpMethod.ExchangeDeclare(
                         exchange,
                         type,
                         bit(bits, 0),
@@ -156,7 +156,7 @@ public final class MethodDecoder {
             case MethodId.EXCHANGE_DELETE -> {
                 String exchange = in.shortString();
                 int bits = in.octet();
-                return new Method.ExchangeDelete(exchange, bit(bits, 0), bit(bits, 1));
+                return new AmqpMethod.ExchangeDelete(exchange, bit(bits, 0), bit(bits, 1));
             }
             case MethodId.EXCHANGE_BIND, MethodId.EXCHANGE_UNBIND -> {
                 String destination = in.shortString();
@@ -165,20 +165,20 @@ public final class MethodDecoder {
                 boolean noWait = bit(in.octet(), 0);
                 FieldTable arguments = in.table();
                 return id == MethodId.EXCHANGE_BIND
-                        ? new Method.ExchangeBind(destination, source, key, noWait, arguments)
-                        : new Method.ExchangeUnbind(destination, source, key, noWait, arguments);
+                        ? new AmqpMethod.ExchangeBind(destination, source, key, noWait, arguments)
+                        : new AmqpMethod.ExchangeUnbind(destination, source, key, noWait, arguments);
             }
-            default -> throw unknown(id);
+            default -> throw unknownMethod(id);
         }
     }
 
-    private static Method queue(int id, Arguments in) throws FieldTableException, AmqpException {
-        in.reserved();
+    private static AmqpMethod decodeQueue(int id, ArgumentReader in) throws FieldTableException, AmqpException {
+        in.skipReserved();
         switch (id) {
             case MethodId.QUEUE_DECLARE -> {
                 String queue = in.shortString();
                 int bits = in.octet();
-                return new Method.QueueDeclare(
+                return new AmqpMethod.QueueDeclare(
                         queue,
                         bit(bits, 0),
                         bit(bits, 1),
@@ -188,7 +188,7 @@ public final class MethodDecoder {
                         in.table());
             }
             case MethodId.QUEUE_BIND -> {
-                return new Method.QueueBind(
+                return new AmqpMethod.QueueBind(
                         in.shortString(),
                         in.shortString(),
                         in.shortString(),
@@ -196,22 +196,22 @@ public final class MethodDecoder {
                         in.table());
             }
             case MethodId.QUEUE_UNBIND -> {
-                return new Method.QueueUnbind(
+                return new AmqpMethod.QueueUnbind(
                         in.shortString(), in.shortString(), in.shortString(), in.table());
             }
             case MethodId.QUEUE_PURGE -> {
-                return new Method.QueuePurge(in.shortString(), bit(in.octet(), 0));
+                return new AmqpMethod.QueuePurge(in.shortString(), bit(in.octet(), 0));
             }
             case MethodId.QUEUE_DELETE -> {
                 String queue = in.shortString();
                 int bits = in.octet();
-                return new Method.QueueDelete(queue, bit(bits, 0), bit(bits, 1), bit(bits, 2));
+                return new AmqpMethod.QueueDelete(queue, bit(bits, 0), bit(bits, 1), bit(bits, 2));
             }
-            default -> throw unknown(id);
+            default -> throw unknownMethod(id);
         }
     }
 
-    private static AmqpException unknown(int id) {
+    private static AmqpException unknownMethod(int id) {
         return new AmqpException(
                 ReplyCode.COMMAND_INVALID,
                 "unknown method %s.%s".formatted(MethodId.classOf(id), MethodId.methodOf(id)));
@@ -222,26 +222,26 @@ public final class MethodDecoder {
     }
 
     /// Reads arguments one after the other.
-    private record Arguments(ByteBuffer source) {
+    private record ArgumentReader(ByteBuffer source) {
 
-        void reserved() throws FieldTableException {
+        void skipReserved() throws FieldTableException {
             uint16();
         }
 
         int octet() throws FieldTableException {
-            return need(1).get() & 0xff;
+            return require(1).get() & 0xff;
         }
 
         int uint16() throws FieldTableException {
-            return need(2).getShort() & 0xffff;
+            return require(2).getShort() & 0xffff;
         }
 
         long uint32() throws FieldTableException {
-            return Integer.toUnsignedLong(need(4).getInt());
+            return Integer.toUnsignedLong(require(4).getInt());
         }
 
         long longLong() throws FieldTableException {
-            return need(8).getLong();
+            return require(8).getLong();
         }
 
         String shortString() throws FieldTableException {
@@ -256,7 +256,7 @@ public final class MethodDecoder {
             return FieldTableCodec.decode(source);
         }
 
-        private ByteBuffer need(int bytes) throws FieldTableException {
+        private ByteBuffer require(int bytes) throws FieldTableException {
             if (source.remaining() < bytes) {
                 throw new FieldTableException(
                         "an argument needs %s bytes, %s are there"

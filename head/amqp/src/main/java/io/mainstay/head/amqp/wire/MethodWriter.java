@@ -14,14 +14,14 @@ public final class MethodWriter {
 
     private static final int SHORT_STRING_BYTES = 255;
 
-    private final FrameWriter frames;
+    private final AmqpFrameWriter frames;
 
-    public MethodWriter(FrameWriter frames) {
+    public MethodWriter(AmqpFrameWriter frames) {
         this.frames = frames;
     }
 
     public void connectionStart(FieldTable properties, String mechanisms, String locales) {
-        ByteBuf out = frames.method(0, MethodId.CONNECTION_START);
+        ByteBuf out = frames.beginMethod(0, MethodId.CONNECTION_START);
         out.writeByte(0).writeByte(9).writeBytes(FieldTableCodec.encode(properties));
         longString(out, mechanisms);
         longString(out, locales);
@@ -29,7 +29,7 @@ public final class MethodWriter {
     }
 
     public void connectionTune(int channelMax, int frameMax, int heartbeatSeconds) {
-        frames.method(0, MethodId.CONNECTION_TUNE)
+        frames.beginMethod(0, MethodId.CONNECTION_TUNE)
                 .writeShort(channelMax)
                 .writeInt(frameMax)
                 .writeShort(heartbeatSeconds);
@@ -37,90 +37,90 @@ public final class MethodWriter {
     }
 
     public void connectionOpenOk() {
-        shortString(frames.method(0, MethodId.CONNECTION_OPEN_OK), "");
+        shortString(frames.beginMethod(0, MethodId.CONNECTION_OPEN_OK), "");
         frames.end();
     }
 
     /// @param failing [MethodId] of the method that was wrong, 0: none
-    public void connectionClose(int code, String text, int failing) {
-        close(frames.method(0, MethodId.CONNECTION_CLOSE), code, text, failing);
+    public void connectionClose(int code, String text, int failedMethodId) {
+        close(frames.beginMethod(0, MethodId.CONNECTION_CLOSE), code, text, failedMethodId);
     }
 
     public void connectionBlocked(String reason) {
-        shortString(frames.method(0, MethodId.CONNECTION_BLOCKED), reason);
+        shortString(frames.beginMethod(0, MethodId.CONNECTION_BLOCKED), reason);
         frames.end();
     }
 
     public void channelOpenOk(int channel) {
-        frames.method(channel, MethodId.CHANNEL_OPEN_OK).writeInt(0);
+        frames.beginMethod(channel, MethodId.CHANNEL_OPEN_OK).writeInt(0);
         frames.end();
     }
 
     public void channelFlowOk(int channel, boolean active) {
-        frames.method(channel, MethodId.CHANNEL_FLOW_OK).writeBoolean(active);
+        frames.beginMethod(channel, MethodId.CHANNEL_FLOW_OK).writeBoolean(active);
         frames.end();
     }
 
-    public void channelClose(int channel, int code, String text, int failing) {
-        close(frames.method(channel, MethodId.CHANNEL_CLOSE), code, text, failing);
+    public void channelClose(int channel, int code, String text, int failedMethodId) {
+        close(frames.beginMethod(channel, MethodId.CHANNEL_CLOSE), code, text, failedMethodId);
     }
 
-    private void close(ByteBuf out, int code, String text, int failing) {
+    private void close(ByteBuf out, int code, String text, int failedMethodId) {
         out.writeShort(code);
         shortString(out, text);
-        out.writeShort(MethodId.classOf(failing)).writeShort(MethodId.methodOf(failing));
+        out.writeShort(MethodId.classOf(failedMethodId)).writeShort(MethodId.methodOf(failedMethodId));
         frames.end();
     }
 
     public void accessRequestOk(int channel) {
-        frames.method(channel, MethodId.ACCESS_REQUEST_OK).writeShort(1);
+        frames.beginMethod(channel, MethodId.ACCESS_REQUEST_OK).writeShort(1);
         frames.end();
     }
 
     public void queueDeclareOk(int channel, String queue, long messages, int consumers) {
-        ByteBuf out = frames.method(channel, MethodId.QUEUE_DECLARE_OK);
+        ByteBuf out = frames.beginMethod(channel, MethodId.QUEUE_DECLARE_OK);
         shortString(out, queue);
-        out.writeInt(count(messages)).writeInt(consumers);
+        out.writeInt(clampCount(messages)).writeInt(consumers);
         frames.end();
     }
 
     /// For purge-ok and delete-ok.
     public void messageCount(int channel, int id, long messages) {
-        frames.method(channel, id).writeInt(count(messages));
+        frames.beginMethod(channel, id).writeInt(clampCount(messages));
         frames.end();
     }
 
     /// A method without arguments.
-    public void bare(int channel, int id) {
-        frames.method(channel, id);
+    public void emptyMethod(int channel, int id) {
+        frames.beginMethod(channel, id);
         frames.end();
     }
 
     public void basicConsumeOk(int channel, String consumerTag) {
-        shortString(frames.method(channel, MethodId.BASIC_CONSUME_OK), consumerTag);
+        shortString(frames.beginMethod(channel, MethodId.BASIC_CONSUME_OK), consumerTag);
         frames.end();
     }
 
     public void basicCancelOk(int channel, String consumerTag) {
-        shortString(frames.method(channel, MethodId.BASIC_CANCEL_OK), consumerTag);
+        shortString(frames.beginMethod(channel, MethodId.BASIC_CANCEL_OK), consumerTag);
         frames.end();
     }
 
     /// Tells a client that its consumer ended.
     public void basicCancel(int channel, String consumerTag) {
-        ByteBuf out = frames.method(channel, MethodId.BASIC_CANCEL);
+        ByteBuf out = frames.beginMethod(channel, MethodId.BASIC_CANCEL);
         shortString(out, consumerTag);
         out.writeByte(1);
         frames.end();
     }
 
     public void basicAck(int channel, long tag, boolean multiple) {
-        frames.method(channel, MethodId.BASIC_ACK).writeLong(tag).writeBoolean(multiple);
+        frames.beginMethod(channel, MethodId.BASIC_ACK).writeLong(tag).writeBoolean(multiple);
         frames.end();
     }
 
     public void basicNack(int channel, long tag, boolean multiple) {
-        frames.method(channel, MethodId.BASIC_NACK).writeLong(tag).writeBoolean(multiple);
+        frames.beginMethod(channel, MethodId.BASIC_NACK).writeLong(tag).writeBoolean(multiple);
         frames.end();
     }
 
@@ -135,7 +135,7 @@ public final class MethodWriter {
             boolean redelivered,
             ByteBuffer exchange,
             ByteBuffer routingKey) {
-        ByteBuf out = frames.method(channel, MethodId.BASIC_DELIVER);
+        ByteBuf out = frames.beginMethod(channel, MethodId.BASIC_DELIVER);
         out.writeByte(consumerTag.length).writeBytes(consumerTag);
         out.writeLong(deliveryTag).writeBoolean(redelivered);
         out.writeBytes(exchange.duplicate()).writeBytes(routingKey.duplicate());
@@ -150,22 +150,22 @@ public final class MethodWriter {
             ByteBuffer exchange,
             ByteBuffer routingKey,
             long messagesLeft) {
-        ByteBuf out = frames.method(channel, MethodId.BASIC_GET_OK);
+        ByteBuf out = frames.beginMethod(channel, MethodId.BASIC_GET_OK);
         out.writeLong(deliveryTag).writeBoolean(redelivered);
         out.writeBytes(exchange.duplicate()).writeBytes(routingKey.duplicate());
-        out.writeInt(count(messagesLeft));
+        out.writeInt(clampCount(messagesLeft));
         frames.end();
     }
 
     public void basicGetEmpty(int channel) {
-        shortString(frames.method(channel, MethodId.BASIC_GET_EMPTY), "");
+        shortString(frames.beginMethod(channel, MethodId.BASIC_GET_EMPTY), "");
         frames.end();
     }
 
     /// A content follows.
     public void basicReturn(
             int channel, ReplyCode code, String text, String exchange, String routingKey) {
-        ByteBuf out = frames.method(channel, MethodId.BASIC_RETURN);
+        ByteBuf out = frames.beginMethod(channel, MethodId.BASIC_RETURN);
         out.writeShort(code.number());
         shortString(out, text);
         shortString(out, exchange);
@@ -180,20 +180,20 @@ public final class MethodWriter {
 
     /// Text that is too long is cut at a character.
     private static void shortString(ByteBuf out, String text) {
-        String fits = text;
+        String truncated = text;
         if (ByteBufUtil.utf8Bytes(text) > SHORT_STRING_BYTES) {
             int chars = Math.min(text.length(), SHORT_STRING_BYTES);
             while (ByteBufUtil.utf8Bytes(text, 0, chars) > SHORT_STRING_BYTES) {
                 chars--;
             }
-            fits = text.substring(0, chars);
+            truncated = text.substring(0, chars);
         }
-        out.writeByte(ByteBufUtil.utf8Bytes(fits));
-        ByteBufUtil.writeUtf8(out, fits);
+        out.writeByte(ByteBufUtil.utf8Bytes(truncated));
+        ByteBufUtil.writeUtf8(out, truncated);
     }
 
     /// AMQP has 32 bits for it.
-    private static int count(long messages) {
+    private static int clampCount(long messages) {
         return (int) Math.min(messages, Integer.MAX_VALUE);
     }
 }

@@ -34,7 +34,7 @@ public enum ReplyCode {
     }
 
     /// Whether the whole connection is closed, and not the channel alone.
-    public boolean hard() {
+    public boolean closesConnection() {
         return hard;
     }
 }

@@ -1,0 +1,212 @@
+package io.mainstay.head.amqp;
+
+import io.mainstay.head.amqp.wire.AmqpException;
+import io.mainstay.head.amqp.wire.MethodId;
+import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.MessageSpanFactory;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Delivery tags of one channel: acknowledged, refused, recovered. Event loop only, but for the numbers whose names end in `Now`.
+final class AmqpAckHandler {
+
+    private final AmqpChannel channel;
+    private final TransactionMethods transactions;
+    private final UnackedDeliveryTable table = new UnackedDeliveryTable();
+    private final SingleWriterCounter unacked = new SingleWriterCounter();
+    private final SingleWriterCounter acked = new SingleWriterCounter();
+    private final Set<ChannelConsumer> affectedConsumers = new LinkedHashSet<>();
+
+    /// What `basic.get` brought and is to be settled together, by the queue's id.
+    private final Map<Long, GetBatch> getBatches = new LinkedHashMap<>();
+
+    private record GetBatch(QueueView queue, List<Long> sequences) {}
+
+    /// `null`: nothing is traced.
+    private final @Nullable DeliverySpans spans;
+
+    /// The stream of a delivery that was settled otherwise than by an acknowledgement.
+    private @Nullable QueueView nackedStream;
+
+    AmqpAckHandler(AmqpChannel channel, TransactionMethods transactions) {
+        this.channel = channel;
+        this.transactions = transactions;
+        MessageSpanFactory traces = channel.connection().shared().messaging().tracer();
+        this.spans = traces == null ? null : new DeliverySpans(traces);
+    }
+
+    /// A delivery leaves under that tag.
+    ///
+    /// @param method see [MessageTraces#deliver]
+    /// @param autoAck it is settled already
+    void traceDelivery(QueueView queue, Delivery delivery, String method, long tag, boolean autoAck) {
+        if (spans != null) {
+            spans.onDelivered(queue, delivery, method, tag, autoAck);
+        }
+    }
+
+    /// A settle of a transaction is committed.
+    void traceCommittedSettlement(long tag, Settlement settlement) {
+        if (spans != null) {
+            spans.onSettled(tag, settlement);
+        }
+    }
+
+    /// The channel ends.
+    void close() {
+        if (spans != null) {
+            spans.onChannelClosed();
+        }
+    }
+
+    /// The tag of a delivery that the client will settle.
+    long addUnacked(Object source, long sequence) {
+        long tag = table.add(source, sequence);
+        unacked.set(table.count());
+        return tag;
+    }
+
+    /// The tag of a delivery that is settled already.
+    long nextAutoAckTag() {
+        return table.skipTag();
+    }
+
+    void ack(long tag, boolean multiple) throws AmqpException {
+        int before = table.count();
+        settle(tag, multiple, Settlement.ACK);
+        acked.add(before - table.count());
+    }
+
+    /// A stream keeps what it has delivered, and gives it to no reader twice: there this only makes room, as in RabbitMQ 4.
+    void nack(long tag, boolean multiple, boolean requeue) throws AmqpException {
+        settle(tag, multiple, requeue ? Settlement.REQUEUE : Settlement.REJECT);
+    }
+
+    /// @param answered whether the client waits for recover-ok
+    void recover(boolean requeue, boolean sendOk) throws AmqpException {
+        if (!requeue) {
+            throw new AmqpException(ReplyCode.NOT_IMPLEMENTED, "requeue=false");
+        }
+        nackedStream = null;
+        requeueAll();
+        QueueView stream = nackedStream;
+        if (stream != null && channel.connection().vhost().queue(stream.name()) != null) {
+            throw AmqpResourceNames.unsupportedByStreams("basic.recover", stream);
+        }
+        if (sendOk) {
+            channel.out().emptyMethod(channel.number(), MethodId.BASIC_RECOVER_OK);
+        }
+    }
+
+    private void settle(long tag, boolean multiple, Settlement settlement) throws AmqpException {
+        if (transactions.isSelected()) {
+            transactions.checkCapacity();
+            table.remove(
+                    tag,
+                    multiple,
+                    (removedTag, source, sequence) -> {
+                        Settlement effective = settlement;
+                        if (source instanceof ChannelConsumer consumer) {
+                            consumer.markUnordered();
+                            effective = isStreamConsumer(consumer) ? Settlement.ACK : settlement;
+                        }
+                        transactions.buffer(removedTag, source, sequence, effective);
+                    });
+            unacked.set(table.count());
+        } else {
+            settleNow(tag, multiple, settlement);
+        }
+    }
+
+    private void settleNow(long tag, boolean multiple, Settlement settlement) throws AmqpException {
+        table.remove(
+                tag,
+                multiple,
+                (removedTag, source, sequence) -> {
+                    if (spans != null) {
+                        spans.onSettled(removedTag, settlement);
+                    }
+                    addToBatch(source, sequence, settlement);
+                });
+        unacked.set(table.count());
+        boolean hasWaiters = false;
+        for (ChannelConsumer consumer : affectedConsumers) {
+            hasWaiters |= consumer.releaseWindow();
+        }
+        if (hasWaiters) {
+            // Before the queues hear of it: the one that is settled would take the room first,
+            // always.
+            channel.onWindowOpened();
+        }
+        for (ChannelConsumer consumer : affectedConsumers) {
+            consumer.flushSettleBatch(settlement);
+        }
+        affectedConsumers.clear();
+        for (GetBatch batch : getBatches.values()) {
+            channel.connection()
+                    .session()
+                    .settleFetched(
+                            batch.queue,
+                            batch.sequences.stream().mapToLong(Long::longValue).toArray(),
+                            settlement);
+        }
+        getBatches.clear();
+    }
+
+    private void addToBatch(Object source, long sequence, Settlement settlement) {
+        recordStreamNack(source, settlement);
+        if (source instanceof ChannelConsumer consumer) {
+            consumer.addToSettleBatch(sequence);
+            affectedConsumers.add(consumer);
+        } else if (source instanceof QueueView queue) {
+            getBatches.computeIfAbsent(queue.id(), id -> new GetBatch(queue, new ArrayList<>()))
+                    .sequences
+                    .add(sequence);
+        }
+    }
+
+    private void recordStreamNack(Object source, Settlement settlement) {
+        if (settlement != Settlement.ACK
+                && source instanceof ChannelConsumer consumer
+                && isStreamConsumer(consumer)) {
+            nackedStream = consumer.queue();
+        }
+    }
+
+    private static boolean isStreamConsumer(ChannelConsumer consumer) {
+        return consumer.queue().type() == QueueView.Type.STREAM;
+    }
+
+    /// Everything that is unsettled goes back to its queue.
+    void requeueAll() {
+        try {
+            settleNow(0, true, Settlement.REQUEUE);
+        } catch (AmqpException e) {
+            throw new IllegalStateException("all deliveries are always known", e);
+        }
+    }
+
+    /// Settles of a transaction that was rolled back can be made again. The latest first.
+    void restore(long tag, Object source, long sequence) {
+        table.restore(tag, source, sequence);
+        unacked.set(table.count());
+    }
+
+    long unackedCount() {
+        return unacked.get();
+    }
+
+    long ackedCount() {
+        return acked.get();
+    }
+}

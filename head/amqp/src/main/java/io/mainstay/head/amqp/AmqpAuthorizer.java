@@ -1,0 +1,128 @@
+package io.mainstay.head.amqp;
+
+import io.mainstay.access.api.Role;
+import io.mainstay.access.api.UserTags;
+import io.mainstay.head.amqp.wire.AmqpException;
+import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.Principal;
+import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.Topology;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.api.TopologyView.Operation;
+
+import org.jspecify.annotations.Nullable;
+
+/// What the user of a connection may do in its virtual host: asked of the present topology and the present users each time, so that a change of permissions,
+/// of a role or of tags counts at once. Event loop only.
+///
+/// Everything on a node without users. An ADMIN may do everything in a virtual host where it has no permission of its own.
+final class AmqpAuthorizer {
+
+    /// RabbitMQ's name of the default exchange where permissions look at it.
+    private static final String DEFAULT_EXCHANGE = "amq.default";
+
+    private final Topology topology;
+    private final Authenticator users;
+    private final Principal loginUser;
+    private final String vhost;
+
+    /// Of the users that are looked at below.
+    private long revision = -1;
+
+    /// Who the user is now, `null`: removed.
+    private @Nullable Principal user;
+
+    /// Whether there are no users.
+    private boolean authDisabled;
+
+    /// @param entered who opened the connection
+    AmqpAuthorizer(Topology topology, Authenticator users, Principal loginUser, String vhost) {
+        this.topology = topology;
+        this.users = users;
+        this.loginUser = loginUser;
+        this.vhost = vhost;
+    }
+
+    private @Nullable Principal currentUser() {
+        long current = users.revision();
+        if (current != revision) {
+            revision = current;
+            authDisabled = !users.isRequired();
+            user = users.refresh(loginUser);
+        }
+        return user;
+    }
+
+    boolean userExists() {
+        return currentUser() != null;
+    }
+
+    /// Whether the user may publish in the name of others.
+    boolean canImpersonate() {
+        Principal current = currentUser();
+        return current != null && current.tags().contains(UserTags.IMPERSONATOR);
+    }
+
+    /// Whether the user may open the virtual host at all.
+    boolean canConnect() {
+        TopologyView view = topology.view();
+        return hasFullAccess(view)
+                || (userExists() && view.permission(loginUser.name(), vhost) != null);
+    }
+
+    void checkQueue(Operation operation, String name) throws AmqpException {
+        checkPermission(operation, "queue", name);
+    }
+
+    void checkExchange(Operation operation, String name) throws AmqpException {
+        checkPermission(operation, "exchange", name.isEmpty() ? DEFAULT_EXCHANGE : name);
+    }
+
+    private void checkPermission(Operation operation, String kind, String resource) throws AmqpException {
+        TopologyView view = topology.view();
+        if (!hasFullAccess(view)
+                && !(userExists() && view.isPermitted(loginUser.name(), vhost, operation, resource))) {
+            throw new AmqpException(
+                    ReplyCode.ACCESS_REFUSED,
+                    "%s access to %s '%s' in vhost '%s' refused for user '%s'"
+                            .formatted(operationName(operation), kind, resource, vhost, loginUser.name()));
+        }
+    }
+
+    /// Topic permissions: of topic exchanges only.
+    void checkTopic(Operation operation, ExchangeView exchange, String routingKey) throws AmqpException {
+        if (exchange.routing() != ExchangeView.Routing.TOPIC) {
+            return;
+        }
+        TopologyView view = topology.view();
+        if (!hasFullAccess(view)
+                && !view.isTopicPermitted(loginUser.name(), vhost, exchange.name(), operation, routingKey)) {
+            throw new AmqpException(
+                    ReplyCode.ACCESS_REFUSED,
+                    "%s access to topic '%s' in exchange '%s' in vhost '%s' refused for user '%s'"
+                            .formatted(
+                                    operationName(operation),
+                                    routingKey,
+                                    exchange.name(),
+                                    vhost,
+                                    loginUser.name()));
+        }
+    }
+
+    private boolean hasFullAccess(TopologyView view) {
+        Principal current = currentUser();
+        return current != null
+                && (authDisabled
+                        || (current.role() == Role.ADMIN
+                                && view.permission(current.name(), vhost) == null));
+    }
+
+    private static String operationName(Operation operation) {
+        return switch (operation) {
+            case CONFIGURE -> "configure";
+            case WRITE -> "write";
+            case READ -> "read";
+        };
+    }
+}

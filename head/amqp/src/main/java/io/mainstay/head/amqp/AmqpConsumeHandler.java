@@ -1,0 +1,338 @@
+package io.mainstay.head.amqp;
+
+import io.mainstay.head.amqp.wire.AmqpException;
+import io.mainstay.head.amqp.wire.AmqpMethod;
+import io.mainstay.head.amqp.wire.MethodId;
+import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.messaging.api.ClientConnections.ConsumerInfo;
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
+import io.mainstay.messaging.api.QueueSession.GetOutcome;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.api.TopologyView.Operation;
+import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.platform.Secrets;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// `basic.qos`, `consume`, `cancel` and `get` of one channel. Event loop only, but for numbers whose names end in `Now` and [#infos].
+final class AmqpConsumeHandler {
+
+    private static final String GENERATED_TAG_PREFIX = "amq.ctag-";
+
+    private final AmqpChannel channel;
+    private final QueueMethods queues;
+    private final AmqpAckHandler ackHandler;
+    private final ChannelWindow window;
+    private final Map<String, ChannelConsumer> consumers = new LinkedHashMap<>();
+
+    /// A consumer takes room in the channel's window before others hear of it.
+    private boolean windowReserved;
+
+    private final SingleWriterCounter delivered = new SingleWriterCounter();
+    private volatile List<ChannelConsumer> snapshot = List.of();
+    private volatile int prefetch;
+    private @Nullable DirectReplyConsumer replyConsumer;
+
+    AmqpConsumeHandler(AmqpChannel channel, QueueMethods queues, AmqpAckHandler ackHandler) {
+        this.channel = channel;
+        this.queues = queues;
+        this.ackHandler = ackHandler;
+        this.window =
+                new ChannelWindow(
+                        channel.connection().window(), channel.connection().shared().unackedLimit());
+    }
+
+    void qos(AmqpMethod.BasicQos qos) throws AmqpException {
+        if (qos.prefetchSize() != 0) {
+            throw new AmqpException(
+                    ReplyCode.NOT_IMPLEMENTED,
+                    "prefetch_size!=0 (%s)".formatted(qos.prefetchSize()));
+        }
+        if (!qos.global()) {
+            prefetch = qos.prefetchCount();
+        } else if (window.limit(qos.prefetchCount())) {
+            onWindowOpened();
+        }
+        channel.out().emptyMethod(channel.number(), MethodId.BASIC_QOS_OK);
+    }
+
+    void consume(AmqpMethod.BasicConsume consume) throws AmqpException {
+        String tag =
+                consume.consumerTag().isEmpty()
+                        ? GENERATED_TAG_PREFIX + Secrets.text(16)
+                        : consume.consumerTag();
+        if (consumers.containsKey(tag) || (replyConsumer != null && replyConsumer.tag().equals(tag))) {
+            throw new AmqpException(
+                    ReplyCode.NOT_ALLOWED, "attempt to reuse consumer tag '%s'".formatted(tag));
+        }
+        if (consumers.size() >= AmqpLimits.CONSUMERS_PER_CHANNEL) {
+            throw new AmqpException(
+                    ReplyCode.NOT_ALLOWED,
+                    "a channel has at most %s consumers"
+                            .formatted(AmqpLimits.CONSUMERS_PER_CHANNEL));
+        }
+        String name = queues.resolveName(consume.queue());
+        if (name.equals(DirectReplyRouter.QUEUE)) {
+            consumeReplies(consume, tag);
+            return;
+        }
+        channel.connection().authorizer().checkQueue(Operation.READ, name);
+        QueueView queue = queues.requireAccessibleQueue(name);
+        int priority = ConsumerArguments.priority(queue, consume.arguments());
+        ConsumerArguments.checkFailover(queue, consume.arguments());
+        ConsumerArguments.checkStream(queue, consume.noAck(), prefetch, consume.arguments());
+        ChannelWindow.ConsumerShare share = window.newShare();
+        ConsumerSpec spec =
+                new ConsumerSpec(
+                        tag,
+                        consume.noAck(),
+                        consume.exclusive(),
+                        consume.noAck() ? 0 : prefetch,
+                        priority,
+                        consume.noAck() ? window.autoAckWindow() : share,
+                        ConsumerArguments.offset(
+                                queue,
+                                consume.arguments(),
+                                channel.connection().shared().clock().wallMs()));
+        ChannelConsumer consumer =
+                new ChannelConsumer(
+                        channel,
+                        this,
+                        ackHandler,
+                        queue,
+                        new ChannelConsumer.Options(
+                                tag,
+                                consume.noAck(),
+                                consume.exclusive(),
+                                spec.prefetch(),
+                                consume.noWait(),
+                                consume.arguments()),
+                        window,
+                        share);
+        consumers.put(tag, consumer);
+        updateSnapshot();
+        channel.pause();
+        consumer.handle(channel.connection().session().consume(queue, spec, consumer));
+    }
+
+    private void consumeReplies(AmqpMethod.BasicConsume consume, String tag) throws AmqpException {
+        if (!consume.noAck()) {
+            throw new AmqpException(
+                    ReplyCode.PRECONDITION_FAILED, "reply consumer cannot acknowledge");
+        }
+        if (replyConsumer != null) {
+            throw new AmqpException(ReplyCode.PRECONDITION_FAILED, "reply consumer already set");
+        }
+        replyConsumer = new DirectReplyConsumer(channel, tag, ackHandler);
+        if (!consume.noWait()) {
+            channel.out().basicConsumeOk(channel.number(), tag);
+        }
+    }
+
+    /// The routing key by which this channel's reply consumer is reached, `null` if it has none.
+    @Nullable String replyKey() {
+        return replyConsumer == null ? null : replyConsumer.key();
+    }
+
+    void cancel(AmqpMethod.BasicCancel cancel) {
+        String tag = cancel.consumerTag();
+        ChannelConsumer consumer = consumers.get(tag);
+        if (consumer == null) {
+            if (replyConsumer != null && replyConsumer.tag().equals(tag)) {
+                closeReplyConsumer();
+            }
+            sendCancelOk(cancel);
+            return;
+        }
+        removeConsumer(consumer);
+        channel.pause();
+        consumer.cancel(() -> channel.resumeWith(MethodId.BASIC_CANCEL, cancel, this::sendCancelOk));
+    }
+
+    private void sendCancelOk(AmqpMethod.BasicCancel cancel) {
+        if (!cancel.noWait()) {
+            channel.out().basicCancelOk(channel.number(), cancel.consumerTag());
+        }
+    }
+
+    void get(AmqpMethod.BasicGet get) throws AmqpException {
+        String name = queues.resolveName(get.queue());
+        channel.connection().authorizer().checkQueue(Operation.READ, name);
+        QueueView queue = queues.requireAccessibleQueue(name);
+        if (queue.type() == QueueView.Type.STREAM) {
+            throw AmqpResourceNames.unsupportedByStreams("basic.get", queue);
+        }
+        if (queue.type() == QueueView.Type.QUORUM && queue.settings().singleActiveConsumer()) {
+            throw new AmqpException(
+                    ReplyCode.RESOURCE_LOCKED,
+                    "cannot obtain access to locked %s. basic.get operations are not supported by quorum queues with single active consumer"
+                            .formatted(AmqpResourceNames.describe(queue)));
+        }
+        channel.pause();
+        channel.connection()
+                .session()
+                .get(queue, get.noAck(), outcome -> onGetResult(queue, get.noAck(), outcome));
+    }
+
+    private void onGetResult(QueueView queue, boolean autoAck, GetOutcome outcome) {
+        if (channel.isClosed()
+                && !autoAck
+                && outcome instanceof GetOutcome.Fetched(Delivery late, long remaining)) {
+            channel.connection().session().settleFetched(queue, late.sequence(), Settlement.REQUEUE);
+        }
+        channel.resumeWith(MethodId.BASIC_GET, outcome, it -> sendGetResponse(queue, autoAck, it));
+    }
+
+    private void sendGetResponse(QueueView queue, boolean autoAck, GetOutcome outcome) throws AmqpException {
+        switch (outcome) {
+            case GetOutcome.Fetched(Delivery delivery, long readyLeft) -> {
+                StoredMessage message = delivery.message();
+                delivered.add(1);
+                long tag = autoAck ? ackHandler.nextAutoAckTag() : ackHandler.addUnacked(queue, delivery.sequence());
+                ackHandler.traceDelivery(queue, delivery, "get", tag, autoAck);
+                channel.out()
+                        .basicGetOk(
+                                channel.number(),
+                                tag,
+                                delivery.redelivered(),
+                                message.exchangeBytes(),
+                                message.routingKeyBytes(),
+                                readyLeft);
+                channel.connection()
+                        .transport()
+                        .frames()
+                        .writeContent(
+                                channel.number(),
+                                DeliveryProperties.of(queue, delivery),
+                                message.body());
+            }
+            case GetOutcome.Empty _ -> channel.out().basicGetEmpty(channel.number());
+            case GetOutcome.Failed(Reason reason, String message) ->
+                    throw AmqpTopologyCalls.toAmqpException(reason, message);
+        }
+    }
+
+    /// A consumer is not there any more; what it has in hand stays in the book.
+    void removeConsumer(ChannelConsumer consumer) {
+        consumers.remove(consumer.tag(), consumer);
+        updateSnapshot();
+    }
+
+    /// The channel ends.
+    ///
+    /// @param done runs when queues are deleted that were there for these consumers only
+    void cancelAll(Runnable done) {
+        List<ChannelConsumer> all = List.copyOf(consumers.values());
+        consumers.clear();
+        updateSnapshot();
+        // Noted in an array, for lambdas; the one more is this method.
+        int[] remaining = {1};
+        Runnable onCancelled =
+                () -> {
+                    remaining[0]--;
+                    if (remaining[0] == 0) {
+                        done.run();
+                    }
+                };
+        for (ChannelConsumer consumer : all) {
+            if (consumer.queue().autoDelete()) {
+                remaining[0]++;
+                consumer.cancel(onCancelled);
+            } else {
+                consumer.cancel(() -> {});
+            }
+        }
+        onCancelled.run();
+    }
+
+    /// The channel ends: its consumers get nothing more.
+    void close() {
+        window.close();
+        closeReplyConsumer();
+    }
+
+    private void closeReplyConsumer() {
+        if (replyConsumer != null) {
+            replyConsumer.close();
+            replyConsumer = null;
+        }
+    }
+
+    /// Where a limit keeps several waiting, the one that was served longest ago takes what room there is, and the others hear of it after that.
+    void onWindowOpened() {
+        if (windowReserved) {
+            // They hear of this, too.
+            return;
+        }
+        ChannelConsumer first = window.limit() == 0 ? null : longestWaiting();
+        if (first == null) {
+            wakeAll();
+            return;
+        }
+        windowReserved = true;
+        window.reserveFor(first.share());
+        first.claimWindow(
+                () -> {
+                    windowReserved = false;
+                    window.reserveFor(null);
+                    wakeAll();
+                });
+    }
+
+    /// `null` if there are not two.
+    private @Nullable ChannelConsumer longestWaiting() {
+        ChannelConsumer first = null;
+        int waiting = 0;
+        for (ChannelConsumer consumer : consumers.values()) {
+            if (consumer.share().isWaiting()) {
+                waiting++;
+                if (first == null || consumer.lastServedAt() < first.lastServedAt()) {
+                    first = consumer;
+                }
+            }
+        }
+        return waiting < 2 ? null : first;
+    }
+
+    private void wakeAll() {
+        List<ChannelConsumer> all = new ArrayList<>(consumers.values());
+        all.sort(Comparator.comparingLong(ChannelConsumer::lastServedAt));
+        all.forEach(ChannelConsumer::onWindowOpened);
+    }
+
+    private void updateSnapshot() {
+        snapshot = List.copyOf(consumers.values());
+    }
+
+    /// @return how many there were in this channel
+    long countDelivery() {
+        delivered.add(1);
+        return delivered.get();
+    }
+
+    long deliveredCount() {
+        return delivered.get();
+    }
+
+    int prefetch() {
+        return prefetch;
+    }
+
+    int globalPrefetch() {
+        return window.limit();
+    }
+
+    /// Any thread.
+    List<ConsumerInfo> consumerInfos() {
+        return snapshot.stream().map(ChannelConsumer::info).toList();
+    }
+}

@@ -1,0 +1,321 @@
+package io.mainstay.head.amqp;
+
+import io.mainstay.common.Check;
+import io.mainstay.head.amqp.wire.AmqpException;
+import io.mainstay.head.amqp.wire.AmqpMethod;
+import io.mainstay.head.amqp.wire.MethodId;
+import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.head.base.Principal;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.message.FieldTable;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/// From the first bytes to `connection.open-ok`. Event loop only.
+///
+/// ```
+/// client: protocol header   start-ok              tune-ok, open
+/// server:                start     (check) tune                 open-ok
+/// ```
+final class AmqpHandshake {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AmqpHandshake.class);
+
+    private static final byte[] PROTOCOL_HEADER = {'A', 'M', 'Q', 'P', 0, 0, 9, 1};
+    private static final byte[] OLD_1_1_0_9 = {'A', 'M', 'Q', 'P', 1, 1, 0, 9};
+    private static final byte[] OLD_1_1_8_0 = {'A', 'M', 'Q', 'P', 1, 1, 8, 0};
+
+    private enum Step {
+        HEADER,
+        START_OK,
+        CHECKING,
+        TUNE_OK,
+        OPEN,
+        /// It may open when others are gone.
+        WAITING
+    }
+
+    private int retries;
+
+    private final AmqpConnection connection;
+    private final AmqpSharedState shared;
+    private final boolean tls;
+    private Step step = Step.HEADER;
+    private @Nullable AmqpLogin login;
+    private String mechanism = "";
+    private FieldTable clientProperties = FieldTable.EMPTY;
+    private Principal user = Principal.ANONYMOUS;
+    private Tuning tuning = new Tuning(0, 0, 0);
+
+    /// What was agreed on.
+    record Tuning(int channelMax, long frameMax, int heartbeatSeconds) {}
+
+    AmqpHandshake(AmqpConnection connection, AmqpSharedState shared, boolean tls) {
+        this.connection = connection;
+        this.shared = shared;
+        this.tls = tls;
+    }
+
+    /// Whether the client is so far that it reads a `connection.close`.
+    boolean canReceiveClose() {
+        return step == Step.TUNE_OK || step == Step.OPEN || step == Step.WAITING;
+    }
+
+    boolean onProtocolHeader(ByteBuf bytes) {
+        byte[] header = new byte[bytes.readableBytes()];
+        bytes.getBytes(bytes.readerIndex(), header);
+        if (Arrays.equals(header, PROTOCOL_HEADER)
+                || Arrays.equals(header, OLD_1_1_0_9)
+                || Arrays.equals(header, OLD_1_1_8_0)) {
+            step = Step.START_OK;
+            AmqpLogin created = createLogin();
+            login = created;
+            connection
+                    .transport()
+                    .out()
+                    .connectionStart(
+                            ServerProperties.of(shared.config().nodeName()),
+                            created.mechanisms(),
+                            "en_US");
+            return true;
+        }
+        if (LOG.isInfoEnabled()) {
+            LOG.info("AMQP client {}: {}", connection.peer(), describeWrongProtocol(header));
+        }
+        connection.transport().frames().writeRaw(PROTOCOL_HEADER);
+        connection.flush(connection::closeSocket);
+        return false;
+    }
+
+    /// What somebody speaks who does not speak AMQP 0-9-1.
+    private static String describeWrongProtocol(byte[] header) {
+        String text = new String(header, StandardCharsets.ISO_8859_1);
+        if (text.startsWith("AMQP")) {
+            return "it speaks AMQP %s.%s.%s (protocol id %s), spoken here: 0-9-1"
+                    .formatted(header[5], header[6], header[7], header[4]);
+        }
+        if (header[0] == 0x16 && header[1] == 0x03) {
+            return "it begins with TLS; this port speaks AMQP without TLS";
+        }
+        for (String verb : new String[] {"GET ", "POST", "PUT ", "HEAD", "DELE", "OPTI"}) {
+            if (text.equals(verb)) {
+                return "it speaks HTTP; this port speaks AMQP 0-9-1";
+            }
+        }
+        return "it does not begin with AMQP's protocol header";
+    }
+
+    private AmqpLogin createLogin() {
+        Channel channel = connection.transport().context().channel();
+        boolean loopback =
+                channel.remoteAddress() instanceof InetSocketAddress address
+                        && address.getAddress().isLoopbackAddress();
+        return new AmqpLogin(
+                shared.authenticator(),
+                shared.config().loopbackUsers(),
+                loopback,
+                certificateName(channel));
+    }
+
+    /// Who the client's certificate, which TLS has checked, says that it is; `null` if there is none.
+    private @Nullable String certificateName(Channel channel) {
+        AmqpHeadConfig.Tls config = shared.config().tls();
+        SslHandler ssl = channel.pipeline().get(SslHandler.class);
+        return ssl == null || config == null || config.clients() == null
+                ? null
+                : CertificateUserName.of(ssl.engine().getSession(), config.clients().name());
+    }
+
+    void onMethod(AmqpMethod method) throws AmqpException {
+        switch (method) {
+            case AmqpMethod.ConnectionStartOk startOk when step == Step.START_OK -> onStartOk(startOk);
+            case AmqpMethod.ConnectionTuneOk tuneOk when step == Step.TUNE_OK -> onTuneOk(tuneOk);
+            case AmqpMethod.ConnectionOpen(String vhost) when step == Step.OPEN -> open(vhost);
+            case AmqpMethod.ConnectionClose _ -> {
+                connection.transport().out().emptyMethod(0, MethodId.CONNECTION_CLOSE_OK);
+                connection.flush(connection::closeSocket);
+            }
+            default ->
+                    throw new AmqpException(
+                            ReplyCode.COMMAND_INVALID,
+                            "%s does not belong here; the handshake waits for %s"
+                                    .formatted(method.getClass().getSimpleName(), step));
+        }
+    }
+
+    private void onStartOk(AmqpMethod.ConnectionStartOk startOk) {
+        step = Step.CHECKING;
+        mechanism = startOk.mechanism();
+        clientProperties = startOk.clientProperties();
+        AmqpLogin current = login();
+        current.authenticate(
+                mechanism,
+                startOk.response(),
+                outcome -> connection.runOnEventLoop(() -> onLoginResult(outcome)));
+    }
+
+    private void onLoginResult(AmqpLogin.Outcome outcome) {
+        if (step != Step.CHECKING) {
+            return;
+        }
+        switch (outcome) {
+            case AmqpLogin.Outcome.Granted(Principal granted) -> {
+                user = granted;
+                step = Step.TUNE_OK;
+                connection
+                        .transport()
+                        .out()
+                        .connectionTune(
+                                shared.config().channelMax(),
+                                AmqpLimits.FRAME_MAX,
+                                AmqpLimits.HEARTBEAT_SECONDS);
+            }
+            case AmqpLogin.Outcome.Rejected(String reason) -> rejectLogin(reason);
+        }
+        connection.scheduleIteration();
+    }
+
+    private void rejectLogin(String reason) {
+        LOG.info("AMQP client {}: login refused: {}", connection.peer(), reason);
+        if (!hasCapability(clientProperties, "authentication_failure_close")) {
+            connection.closeSocket();
+            return;
+        }
+        // From here on the client understands a close.
+        step = Step.TUNE_OK;
+        connection.close(
+                ReplyCode.ACCESS_REFUSED,
+                "ACCESS_REFUSED - Login was refused using authentication mechanism "
+                        + mechanism
+                        + ". For details see the broker logfile.",
+                0);
+    }
+
+    private void onTuneOk(AmqpMethod.ConnectionTuneOk requested) throws AmqpException {
+        checkNegotiated("channel_max", requested.channelMax(), 1, shared.config().channelMax());
+        checkNegotiated("frame_max", requested.frameMax(), AmqpLimits.FRAME_MIN, AmqpLimits.FRAME_MAX);
+        tuning = new Tuning(requested.channelMax(), requested.frameMax(), requested.heartbeat());
+        connection.onTuned(tuning.frameMax(), tuning.heartbeatSeconds());
+        step = Step.OPEN;
+    }
+
+    /// RabbitMQ's rule: 0 means no limit, which is more than ours.
+    private static void checkNegotiated(String field, long requested, long min, long max)
+            throws AmqpException {
+        if (requested != 0 && requested < min) {
+            throw new AmqpException(
+                    ReplyCode.NOT_ALLOWED,
+                    "negotiated %s = %s is lower than the minimum allowed value (%s)"
+                            .formatted(field, requested, min));
+        }
+        if (requested == 0 || requested > max) {
+            throw new AmqpException(
+                    ReplyCode.NOT_ALLOWED,
+                    "negotiated %s = %s%s is higher than the maximum allowed value (%s)"
+                            .formatted(field, requested, requested == 0 ? " (no limit)" : "", max));
+        }
+    }
+
+    /// A place among the connections may be free in a moment, if whoever has it is gone.
+    private void open(String vhost) throws AmqpException {
+        try {
+            tryOpen(vhost);
+        } catch (AmqpException error) {
+            if (!error.isHeldByOther() || retries == AmqpLimits.MAX_RETRIES) {
+                throw error;
+            }
+            retries++;
+            step = Step.WAITING;
+            connection.runAfterCleanup(
+                    retries == 1 ? 0 : AmqpLimits.RETRY_DELAY_MS, () -> retryOpen(vhost));
+        }
+    }
+
+    private void retryOpen(String vhost) {
+        if (!connection.isInHandshake()) {
+            return;
+        }
+        step = Step.OPEN;
+        try {
+            open(vhost);
+        } catch (AmqpException error) {
+            connection.fail(0, MethodId.CONNECTION_OPEN, error);
+        }
+        connection.scheduleIteration();
+    }
+
+    private void tryOpen(String vhost) throws AmqpException {
+        TopologyView topology = shared.messaging().topology().view();
+        VhostView current = topology.vhost(vhost);
+        if (current == null) {
+            throw new AmqpException(ReplyCode.NOT_ALLOWED, "vhost %s not found".formatted(vhost));
+        }
+        AmqpAuthorizer authorizer =
+                new AmqpAuthorizer(shared.messaging().topology(), shared.authenticator(), user, vhost);
+        if (!authorizer.canConnect()) {
+            throw new AmqpException(
+                    ReplyCode.NOT_ALLOWED,
+                    "access to vhost '%s' refused for user '%s'".formatted(vhost, user.name()));
+        }
+        shared.quotas().acquireConnection(user.name(), current, topology);
+        Peer peer =
+                new Peer(
+                        user.name(),
+                        vhost,
+                        mechanism,
+                        tls,
+                        clientProperties,
+                        tuning,
+                        shared.clock().wallMs());
+        connection.onOpened(new AmqpOpenConnection(connection, shared, peer, authorizer, login()));
+        // From here on it is known to those who close connections of what is removed; what was
+        // removed just before nobody else would notice.
+        if (!authorizer.userExists()) {
+            connection.close(
+                    ReplyCode.CONNECTION_FORCED,
+                    "CONNECTION_FORCED - user '%s' is deleted".formatted(user.name()),
+                    0);
+        } else if (shared.messaging().topology().view().vhost(vhost) == null) {
+            connection.close(
+                    ReplyCode.CONNECTION_FORCED,
+                    "CONNECTION_FORCED - vhost '%s' is deleted".formatted(vhost),
+                    0);
+        } else {
+            connection.transport().out().connectionOpenOk();
+        }
+    }
+
+    private AmqpLogin login() {
+        return Check.present(login, "no protocol header yet");
+    }
+
+    static boolean hasCapability(FieldTable clientProperties, String name) {
+        return clientProperties.get("capabilities") instanceof FieldTable capabilities
+                && Boolean.TRUE.equals(capabilities.get(name));
+    }
+
+    /// Who is at the other end, and what was agreed with them.
+    record Peer(
+            String user,
+            String vhost,
+            String mechanism,
+            boolean tls,
+            FieldTable clientProperties,
+            Tuning tuning,
+            long connectedAtMs) {
+
+        boolean supports(String capability) {
+            return hasCapability(clientProperties, capability);
+        }
+    }
+}

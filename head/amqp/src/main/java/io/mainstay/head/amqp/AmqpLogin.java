@@ -1,0 +1,116 @@
+package io.mainstay.head.amqp;
+
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.Credentials;
+import io.mainstay.head.base.Principal;
+import io.mainstay.head.base.Verdict;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Decides who a client is, by its mechanism and RabbitMQ's rules for `guest`. Thread-safe.
+///
+/// Without users only guest with the password guest comes in, and only from this machine; it may do everything. With users they decide, and some names, by default
+/// guest, still come from this machine only.
+final class AmqpLogin {
+
+    static final String GUEST = "guest";
+
+    /// What became of a login.
+    sealed interface Outcome {
+
+        record Granted(Principal user) implements Outcome {}
+
+        /// @param why for the log; a client is never told
+        record Rejected(String reason) implements Outcome {}
+    }
+
+    private final Authenticator authenticator;
+    private final Set<String> loopbackUsers;
+    private final boolean loopback;
+    private final @Nullable String certificateName;
+
+    /// @param loopbackUsers who may come from this machine only
+    /// @param loopback whether the client is on this machine
+    /// @param certificateName user that the client's certificate names, if it showed one that was checked
+    AmqpLogin(
+            Authenticator authenticator,
+            Set<String> loopbackUsers,
+            boolean loopback,
+            @Nullable String certificateName) {
+        this.authenticator = authenticator;
+        this.loopbackUsers = loopbackUsers;
+        this.loopback = loopback;
+        this.certificateName = certificateName;
+    }
+
+    String mechanisms() {
+        String common = AmqpSaslParser.PLAIN + " " + AmqpSaslParser.AMQPLAIN;
+        return certificateName == null ? common : common + " " + AmqpSaslParser.EXTERNAL;
+    }
+
+    /// `done` is called once, on any thread, perhaps before return.
+    void authenticate(String mechanism, byte[] response, Consumer<Outcome> done) {
+        Credentials credentials = parseCredentials(mechanism, response);
+        if (credentials == null) {
+            done.accept(new Outcome.Rejected("no credentials that could be read"));
+        } else {
+            authenticate(credentials, done);
+        }
+    }
+
+    private @Nullable Credentials parseCredentials(String mechanism, byte[] response) {
+        return switch (mechanism) {
+            case AmqpSaslParser.PLAIN -> AmqpSaslParser.parsePlain(response);
+            case AmqpSaslParser.AMQPLAIN -> AmqpSaslParser.parseAmqplain(response);
+            case AmqpSaslParser.EXTERNAL ->
+                    certificateName == null ? null : new Credentials.Certificate(certificateName);
+            default -> null;
+        };
+    }
+
+    void authenticate(Credentials credentials, Consumer<Outcome> done) {
+        String name = userName(credentials);
+        if (!loopback && (loopbackUsers.contains(name) || !authenticator.isRequired())) {
+            done.accept(new Outcome.Rejected(name + " may come from this machine only"));
+            return;
+        }
+        if (!authenticator.isRequired()) {
+            boolean guest =
+                    credentials instanceof Credentials.Basic(String user, String password)
+                            && user.equals(GUEST)
+                            && password.equals(GUEST);
+            done.accept(
+                    guest
+                            ? new Outcome.Granted(new Principal(GUEST, Principal.ANONYMOUS.role()))
+                            : new Outcome.Rejected(
+                                    "without users only guest with the password guest comes in"));
+            return;
+        }
+        Verdict cached = authenticator.checkFast(credentials);
+        if (cached instanceof Verdict.Unsure) {
+            authenticator.check(credentials, verdict -> done.accept(toOutcome(verdict)));
+        } else {
+            done.accept(toOutcome(cached));
+        }
+    }
+
+    private static Outcome toOutcome(Verdict verdict) {
+        return switch (verdict) {
+            case Verdict.Granted(Principal principal) -> new Outcome.Granted(principal);
+            case Verdict.Denied _ -> new Outcome.Rejected("wrong name or password");
+            case Verdict.Unsure _, Verdict.Unavailable _ ->
+                    new Outcome.Rejected("credentials cannot be checked now");
+        };
+    }
+
+    static String userName(Credentials credentials) {
+        return switch (credentials) {
+            case Credentials.Basic(String user, String password) -> user;
+            case Credentials.Certificate(String name) -> name;
+            case Credentials.Bearer _ -> "";
+        };
+    }
+}

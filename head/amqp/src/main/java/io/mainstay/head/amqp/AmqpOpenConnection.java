@@ -1,0 +1,392 @@
+package io.mainstay.head.amqp;
+
+import io.mainstay.head.amqp.AmqpHandshake.Peer;
+import io.mainstay.head.amqp.wire.AmqpException;
+import io.mainstay.head.amqp.wire.FrameType;
+import io.mainstay.head.amqp.wire.AmqpMethod;
+import io.mainstay.head.amqp.wire.MethodDecoder;
+import io.mainstay.head.amqp.wire.MethodId;
+import io.mainstay.head.amqp.wire.MethodWriter;
+import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.head.base.Credentials;
+import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.TrafficCounters;
+import io.mainstay.messaging.api.VhostView;
+import io.mainstay.platform.Secrets;
+import io.netty.buffer.ByteBuf;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/// What a connection has from `connection.open-ok` on: channels, the way to queues, its exclusive queues. Event loop only.
+final class AmqpOpenConnection {
+
+    private final AmqpConnection connection;
+    private final AmqpSharedState shared;
+    private final Peer peer;
+    private final AmqpAuthorizer authorizer;
+    private final AmqpLogin login;
+    private final String id;
+    private final QueueSession session;
+    private final ConnectionWindow window;
+    private final PartialMessageBudget partialMessageBudget;
+    private final ConnectionView view;
+    private final AmqpTopologyCalls topology;
+    private final ExclusiveQueues exclusiveQueues;
+    private final PublisherBlocker blocker;
+    private final IntObjectMap<AmqpChannel> channels = new IntObjectHashMap<>();
+    private final Set<AmqpChannel> dirtyChannels = new LinkedHashSet<>();
+    private int inboxMethods;
+    private long inboxBytes;
+    private long unwritten;
+    private boolean released;
+
+    /// Completes on the event loop when nothing of this connection is left.
+    private final CompletableFuture<Void> cleanupDone = new CompletableFuture<>();
+
+    private boolean throttled;
+
+    /// See [Blocking#leaderless].
+    private boolean leaderless;
+
+    AmqpOpenConnection(
+            AmqpConnection connection, AmqpSharedState shared, Peer peer, AmqpAuthorizer authorizer, AmqpLogin login) {
+        this.connection = connection;
+        this.shared = shared;
+        this.peer = peer;
+        this.authorizer = authorizer;
+        this.login = login;
+        this.id = shared.config().nodeName() + "." + Secrets.text(12);
+        this.view = new ConnectionView(id, connection, peer);
+        this.session =
+                shared.messaging().openSession(connection.transport().context().executor(), view.info().name());
+        this.window = new ConnectionWindow(() -> connection.runOnEventLoop(this::onWindowOpened));
+        this.partialMessageBudget =
+                new PartialMessageBudget(
+                        (long) shared.config().messageMaxBytes() * AmqpLimits.MAX_PARTIAL_MESSAGES);
+        this.topology = new AmqpTopologyCalls(shared.messaging().topology(), connection);
+        this.exclusiveQueues = new ExclusiveQueues(id, topology);
+        this.blocker = new PublisherBlocker(shared.alarm(), out(), peer.supports("connection.blocked"));
+        shared.messaging().clients().onOpened(view);
+    }
+
+    // Frames.
+
+    void onFrame(int type, int number, ByteBuf payload) throws AmqpException {
+        AmqpChannel channel = channels.get(number);
+        int id = type == FrameType.METHOD ? MethodDecoder.id(payload) : 0;
+        if (channel == null) {
+            if (id != MethodId.CHANNEL_OPEN) {
+                throw new AmqpException(ReplyCode.CHANNEL_ERROR, "expected 'channel.open'");
+            }
+            openChannel(number);
+        } else if (!channel.isClosed()) {
+            channel.onFrame(type, payload);
+        } else if (id == MethodId.CHANNEL_CLOSE_OK) {
+            removeChannel(channel);
+        } else if (id == MethodId.CHANNEL_CLOSE) {
+            channel.onSimultaneousClose();
+        }
+    }
+
+    private void openChannel(int number) throws AmqpException {
+        int max = peer.tuning().channelMax();
+        if (number > max) {
+            throw new AmqpException(
+                    ReplyCode.NOT_ALLOWED,
+                    "channel number %s is higher than the negotiated channel_max (%s)"
+                            .formatted(number, max));
+        }
+        shared.quotas().acquireChannel(peer.user(), shared.messaging().topology().view());
+        channels.put(number, new AmqpChannel(number, this));
+        shared.messaging().traffic().increment(TrafficCounters.Counter.CHANNELS_OPENED);
+        view.channels(List.copyOf(channels.values()));
+        out().channelOpenOk(number);
+    }
+
+    /// The number is free again.
+    void removeChannel(AmqpChannel channel) {
+        channels.remove(channel.number());
+        view.channels(List.copyOf(channels.values()));
+    }
+
+    void onControlMethod(AmqpMethod method) throws AmqpException {
+        if (!(method instanceof AmqpMethod.ConnectionUpdateSecret(byte[] secret, String reason))) {
+            throw new AmqpException(
+                    ReplyCode.COMMAND_INVALID,
+                    "%s does not belong on an open connection"
+                            .formatted(method.getClass().getSimpleName()));
+        }
+        login.authenticate(
+                new Credentials.Basic(peer.user(), new String(secret, StandardCharsets.UTF_8)),
+                outcome -> connection.runOnEventLoop(() -> onSecretChecked(outcome)));
+    }
+
+    private void onSecretChecked(AmqpLogin.Outcome outcome) {
+        if (released) {
+            return;
+        }
+        switch (outcome) {
+            case AmqpLogin.Outcome.Granted _ -> out().emptyMethod(0, MethodId.CONNECTION_UPDATE_SECRET_OK);
+            case AmqpLogin.Outcome.Rejected _ ->
+                    connection.fail(
+                            0,
+                            MethodId.CONNECTION_UPDATE_SECRET,
+                            new AmqpException(
+                                    ReplyCode.NOT_ALLOWED,
+                                    "New secret was refused by one of the backends"));
+        }
+        connection.scheduleIteration();
+    }
+
+    // Errors and the end.
+
+    /// @return false if there is no such channel: then the connection must close
+    boolean closeChannel(int number, int failedMethodId, AmqpException error) {
+        AmqpChannel channel = channels.get(number);
+        if (channel == null || channel.isClosed()) {
+            return channel != null;
+        }
+        channel.closeWithError(
+                () -> out().channelClose(number, error.code().number(), error.replyText(), failedMethodId));
+        return true;
+    }
+
+    /// A method of a channel failed, perhaps later than it was read.
+    void fail(AmqpChannel channel, int failedMethodId, AmqpException error) {
+        if (!channel.isClosed()) {
+            connection.fail(channel.number(), failedMethodId, error);
+        }
+    }
+
+    /// Gives everything back: consumers end, what is unsettled returns, exclusive queues go. Idempotent.
+    void release() {
+        if (released) {
+            return;
+        }
+        released = true;
+        shared.quotas().releaseConnection(peer.user(), peer.vhost());
+        for (AmqpChannel channel : channels.values()) {
+            channel.shutDown();
+        }
+        session.flush();
+        CompletableFuture<Void> requeued = new CompletableFuture<>();
+        CompletableFuture<Void> deleted = new CompletableFuture<>();
+        CompletableFuture.allOf(requeued, deleted).thenRun(() -> cleanupDone.complete(null));
+        shared.cleanupTracker().register(cleanupDone);
+        session.close(() -> requeued.complete(null));
+        exclusiveQueues.deleteAll(() -> deleted.complete(null));
+        shared.messaging().clients().onClosed(view);
+    }
+
+    boolean isReleased() {
+        return released;
+    }
+
+    /// `done` runs when nothing of this connection is left: what it held is back, its exclusive queues are gone, and those that nobody else consumes and
+    /// that are deleted then. So a client that comes again does not meet its own traces.
+    void whenReleased(Runnable done) {
+        cleanupDone.thenRun(done);
+    }
+
+    // Turns.
+
+    void markDirty(AmqpChannel channel) {
+        dirtyChannels.add(channel);
+        connection.scheduleIteration();
+    }
+
+    void finishIteration() {
+        // Work may make a channel dirty again: what it added to its inbox only, so this ends.
+        while (!dirtyChannels.isEmpty()) {
+            List<AmqpChannel> batch = new ArrayList<>(dirtyChannels);
+            dirtyChannels.clear();
+            for (AmqpChannel channel : batch) {
+                channel.drain();
+                channel.sendConfirms();
+            }
+        }
+        session.flush();
+    }
+
+    /// Whether every method is carried out and every publish answered.
+    boolean isIdle() {
+        for (AmqpChannel channel : channels.values()) {
+            if (!channel.isIdle()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Whether no more may be read now.
+    boolean shouldPauseReads() {
+        return inboxMethods > AmqpLimits.INBOX_METHODS
+                || inboxBytes > AmqpLimits.INBOX_BYTES
+                || checkPendingLimit()
+                || blocker.isBlocked()
+                || checkThrottled();
+    }
+
+    private boolean checkPendingLimit() {
+        boolean overLimit = exceedsPendingLimit(session.pendingBytes());
+        long leaderlessMs = overLimit ? session.leaderlessMs() : 0;
+        if (leaderlessMs > 0) {
+            connection.scheduleIterationIn(AmqpLimits.LEADER_CHECK_MS);
+        }
+        boolean now = leaderlessMs >= AmqpLimits.LEADERLESS_MS;
+        if (now != leaderless) {
+            leaderless = now;
+            blocker.setLeaderless(now);
+            onAlarmChanged();
+        }
+        return overLimit;
+    }
+
+    private boolean exceedsPendingLimit(long bytes) {
+        return bytes > AmqpLimits.MIN_PENDING_BYTES
+                && (bytes > AmqpLimits.MAX_PENDING_BYTES
+                        || bytes
+                                > AmqpLimits.NODE_MAX_PENDING_BYTES
+                                        / Math.max(1, shared.openSockets().getAsInt()));
+    }
+
+    private boolean checkThrottled() {
+        boolean now = session.isThrottled();
+        if (now) {
+            connection.scheduleIterationIn(AmqpLimits.THROTTLE_CHECK_MS);
+        }
+        if (now != throttled) {
+            throttled = now;
+            view.setFlow(now);
+        }
+        return now;
+    }
+
+    void onCommandQueued(AmqpCommand command) {
+        inboxMethods++;
+        inboxBytes += command.bytes();
+    }
+
+    void onCommandDequeued(AmqpCommand command) {
+        inboxMethods--;
+        inboxBytes -= command.bytes();
+    }
+
+    // Deliveries.
+
+    /// A delivery was written and is not flushed.
+    void recordUnflushedDelivery(int bodyBytes) {
+        unwritten += ConnectionWindow.cost(bodyBytes);
+    }
+
+    void flushDeliveries() {
+        long cost = unwritten;
+        unwritten = 0;
+        connection.flush(cost == 0 ? null : () -> window.onWritten(cost));
+    }
+
+    private void onWindowOpened() {
+        for (AmqpChannel channel : channels.values()) {
+            channel.onWindowOpened();
+        }
+    }
+
+    /// The alarm rings, or ends.
+    void onAlarmChanged() {
+        blocker.update();
+        view.setBlocked(blocker.isBlocked());
+        connection.setBlocked(blocker.isBlocked());
+        if (!blocker.isBlocked()) {
+            dirtyChannels.addAll(channels.values());
+        }
+        connection.scheduleIteration();
+    }
+
+    /// A message is about to be published by this connection.
+    ///
+    /// @return whether it must wait until the alarm ends, and everything behind it on its channel
+    boolean mustBlockPublish() {
+        boolean before = blocker.isBlocked();
+        boolean now = blocker.onPublish();
+        if (now != before) {
+            view.setBlocked(now);
+            connection.setBlocked(now);
+            connection.scheduleIteration();
+        }
+        return now;
+    }
+
+    // What channels need.
+
+    MethodWriter out() {
+        return connection.transport().out();
+    }
+
+    AmqpConnection.Transport transport() {
+        return connection.transport();
+    }
+
+    AmqpSharedState shared() {
+        return shared;
+    }
+
+    Peer peer() {
+        return peer;
+    }
+
+    AmqpAuthorizer authorizer() {
+        return authorizer;
+    }
+
+    String id() {
+        return id;
+    }
+
+    QueueSession session() {
+        return session;
+    }
+
+    ConnectionWindow window() {
+        return window;
+    }
+
+    PartialMessageBudget partialMessageBudget() {
+        return partialMessageBudget;
+    }
+
+    AmqpTopologyCalls topology() {
+        return topology;
+    }
+
+    ExclusiveQueues exclusiveQueues() {
+        return exclusiveQueues;
+    }
+
+    /// Runs it after so long, when nothing is left of clients that are gone by then.
+    void runAfterCleanup(long waitMs, Runnable action) {
+        connection.runAfterCleanup(waitMs, action);
+    }
+
+    void runOnEventLoop(Runnable action) {
+        connection.runOnEventLoop(action);
+    }
+
+    /// The virtual host at this moment.
+    ///
+    /// @throws AmqpException 320 if it was deleted
+    VhostView vhost() throws AmqpException {
+        VhostView current = shared.messaging().topology().view().vhost(peer.vhost());
+        if (current == null) {
+            throw new AmqpException(
+                    ReplyCode.CONNECTION_FORCED, "vhost '%s' is deleted".formatted(peer.vhost()));
+        }
+        return current;
+    }
+}

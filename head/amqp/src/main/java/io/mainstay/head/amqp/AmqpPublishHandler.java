@@ -1,0 +1,269 @@
+package io.mainstay.head.amqp;
+
+import io.mainstay.head.amqp.wire.AmqpException;
+import io.mainstay.head.amqp.wire.AmqpMethod.BasicPublish;
+import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.MessageSpan.Outcome;
+import io.mainstay.messaging.api.MessageSpanFactory;
+import io.mainstay.messaging.api.QueueSession.PublishListener;
+import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyView.Operation;
+import io.mainstay.messaging.api.VhostView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// `basic.publish` and confirms of one channel. Event loop only, but for the numbers whose names end in `Now`.
+final class AmqpPublishHandler implements PublishListener {
+
+    /// A publish that the client is not told of.
+    private static final long NO_CONFIRM_TAG = 0;
+
+    private final AmqpChannel channel;
+    private final TransactionMethods transactions;
+    private final AmqpPublishValidator validator;
+    private final HeldPublishHandler holds;
+
+    /// `null`: nothing is traced.
+    private final @Nullable PublishSpans spans;
+
+    private final ChannelPublishStats stats;
+    private final SingleWriterCounter published = new SingleWriterCounter();
+    private final SingleWriterCounter unconfirmed = new SingleWriterCounter();
+    private final List<QueueView> targets = new ArrayList<>();
+    private @Nullable PublisherConfirmTracker confirms;
+    private volatile boolean confirming;
+    private int pendingCount;
+
+    AmqpPublishHandler(AmqpChannel channel, TransactionMethods transactions, AmqpConsumeHandler consumeHandler) {
+        this.channel = channel;
+        this.transactions = transactions;
+        this.validator = new AmqpPublishValidator(channel, consumeHandler);
+        this.holds = new HeldPublishHandler(channel);
+        this.stats =
+                new ChannelPublishStats(
+                        channel.connection().shared().messaging().traffic(),
+                        channel.connection().peer().vhost());
+        MessageSpanFactory traces = channel.connection().shared().messaging().tracer();
+        this.spans =
+                traces == null
+                        ? null
+                        : new PublishSpans(traces, channel.connection().peer().vhost());
+    }
+
+    void enableConfirms() {
+        if (confirms == null) {
+            confirms = new PublisherConfirmTracker();
+            confirming = true;
+        }
+    }
+
+    boolean isConfirming() {
+        return confirming;
+    }
+
+    /// Publishes that messaging has not answered.
+    int pendingCount() {
+        return pendingCount;
+    }
+
+    void publish(AmqpCommand command) throws AmqpException {
+        AmqpContent content = command.content();
+        if (content == null) {
+            throw new AmqpException(ReplyCode.UNEXPECTED_FRAME, "basic.publish without content");
+        }
+        if (spans != null) {
+            spans.begin(content);
+        }
+        boolean retained = false;
+        try {
+            retained = publish(content);
+        } catch (AmqpException error) {
+            PublishSpans.onRejected(content, error);
+            throw error;
+        } finally {
+            if (!retained) {
+                content.release();
+            }
+        }
+    }
+
+    /// @return whether the content is kept for a transaction
+    private boolean publish(AmqpContent content) throws AmqpException {
+        published.add(1);
+        BasicPublish publish = content.publish();
+        if (publish.immediate()) {
+            throw new AmqpException(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
+        }
+        VhostView vhost = channel.connection().vhost();
+        ExchangeView exchange = resolveExchange(vhost, publish);
+        validator.check(content);
+        stats.recordReceived(publish.exchange(), content.bodyBytes(), confirms != null);
+        channel.connection().markDirty(channel);
+        targets.clear();
+        if (publish.exchange().isEmpty() && DirectReplyRouter.isReplyKey(publish.routingKey())) {
+            publishDirectReply(content);
+            return false;
+        }
+        if (holds.handles(content)) {
+            publishHeld(content);
+            return false;
+        }
+        route(vhost, exchange, content);
+        if (transactions.isSelected()) {
+            transactions.buffer(content, List.copyOf(targets));
+            return true;
+        }
+        if (targets.isEmpty()) {
+            handleUnroutable(content);
+        } else {
+            pendingCount++;
+            stats.recordRouted(publish.exchange(), targets.size());
+            long tag = confirms == null ? NO_CONFIRM_TAG : confirms.add();
+            PublishListener listener =
+                    spans == null ? this : spans.wrapListener(content.span(), targets.size(), this);
+            channel.connection().session().publish(content, targets, listener, tag);
+        }
+        return false;
+    }
+
+    private void publishHeld(AmqpContent content) throws AmqpException {
+        HeldPublishHandler.Request request = holds.parseRequest(content, confirms != null);
+        long tag = confirms == null ? NO_CONFIRM_TAG : confirms.add();
+        pendingCount++;
+        request.execute(
+                done ->
+                        channel.connection()
+                                .runOnEventLoop(
+                                        () ->
+                                                onPublishOutcome(
+                                                        tag,
+                                                        done
+                                                                ? PublishOutcome.CONFIRMED
+                                                                : PublishOutcome.FAILED)));
+    }
+
+    private ExchangeView resolveExchange(VhostView vhost, BasicPublish publish) throws AmqpException {
+        AmqpAuthorizer authorizer = channel.connection().authorizer();
+        authorizer.checkExchange(Operation.WRITE, publish.exchange());
+        ExchangeView exchange = AmqpResourceNames.requireExchange(vhost, publish.exchange());
+        if (exchange.internal()) {
+            throw new AmqpException(
+                    ReplyCode.ACCESS_REFUSED,
+                    "cannot publish to internal exchange '%s' in vhost '%s'"
+                            .formatted(exchange.name(), vhost.name()));
+        }
+        authorizer.checkTopic(Operation.WRITE, exchange, publish.routingKey());
+        return exchange;
+    }
+
+    private void route(VhostView vhost, ExchangeView exchange, AmqpContent content)
+            throws AmqpException {
+        List<String> routingKeys = validator.extraRoutingKeys(content);
+        if (routingKeys.isEmpty()) {
+            vhost.route(exchange, content.routingKey(), content, targets);
+        } else {
+            routingKeys.addFirst(content.routingKey());
+            vhost.route(exchange, routingKeys, content, targets);
+        }
+    }
+
+    private void publishDirectReply(AmqpContent content) {
+        DirectReplyRouter replies = channel.connection().shared().replies();
+        if (replies.reply(content.routingKey(), content::toStoredMessage)) {
+            PublishSpans.end(content, Outcome.REPLIED);
+            confirmImmediately();
+        } else {
+            handleUnroutable(content);
+        }
+    }
+
+    private void handleUnroutable(AmqpContent content) {
+        stats.recordUnroutable(content.publish().mandatory());
+        if (content.publish().mandatory()) {
+            sendReturn(content);
+            PublishSpans.end(content, Outcome.RETURNED);
+        } else {
+            PublishSpans.end(content, Outcome.UNROUTABLE);
+        }
+        confirmImmediately();
+    }
+
+    /// `basic.return` of a message that no queue takes; goes out before its confirm.
+    void sendReturn(AmqpContent content) {
+        channel.out()
+                .basicReturn(
+                        channel.number(),
+                        ReplyCode.NO_ROUTE,
+                        ReplyCode.NO_ROUTE.name(),
+                        content.exchange(),
+                        content.routingKey());
+        channel.connection()
+                .transport()
+                .frames()
+                .writeContent(
+                        channel.number(),
+                        content.parsedProperties().withoutBcc().bytes(),
+                        content.bodyCopy());
+        channel.connection().markDirty(channel);
+    }
+
+    private void confirmImmediately() {
+        if (confirms != null) {
+            confirms.complete(confirms.add(), true);
+            stats.recordConfirmed();
+        }
+    }
+
+    @Override
+    public void onPublishOutcome(long sequence, PublishOutcome outcome) {
+        pendingCount--;
+        if (sequence != NO_CONFIRM_TAG && confirms != null) {
+            boolean confirmed = outcome == PublishOutcome.CONFIRMED;
+            confirms.complete(sequence, confirmed);
+            if (confirmed) {
+                stats.recordConfirmed();
+            }
+        }
+        if (!channel.isClosed()) {
+            channel.connection().markDirty(channel);
+        }
+    }
+
+    /// A transaction brings a message to that many queues.
+    void recordTransactionalPublish(AmqpContent content, int queues) {
+        if (queues > 0) {
+            stats.recordRouted(content.publish().exchange(), queues);
+        } else {
+            stats.recordUnroutable(content.publish().mandatory());
+        }
+    }
+
+    void sendConfirms() {
+        stats.flush();
+        if (confirms != null) {
+            confirms.sendConfirms(channel.out(), channel.number());
+            unconfirmed.set(confirms.pendingCount());
+        }
+    }
+
+    /// The channel ends.
+    void close() {
+        stats.flush();
+        if (spans != null) {
+            spans.end();
+        }
+    }
+
+    long publishedCount() {
+        return published.get();
+    }
+
+    long unconfirmedCount() {
+        return unconfirmed.get();
+    }
+}

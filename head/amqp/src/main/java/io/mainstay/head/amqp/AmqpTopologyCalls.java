@@ -1,0 +1,94 @@
+package io.mainstay.head.amqp;
+
+import io.mainstay.head.amqp.wire.AmqpException;
+import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.messaging.api.Topology;
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+
+/// Changes of the topology, asked from the event loop and answered on it. What is not known to have happened is asked again: every change may be.
+final class AmqpTopologyCalls {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AmqpTopologyCalls.class);
+    private static final int MAX_ATTEMPTS = 3;
+
+    private final Topology topology;
+    private final AmqpConnection connection;
+    private boolean closed;
+
+    AmqpTopologyCalls(Topology topology, AmqpConnection connection) {
+        this.topology = topology;
+        this.connection = connection;
+    }
+
+    /// `done` runs once, on the event loop, also after the connection has ended.
+    void change(TopologyChange change, Consumer<TopologyOutcome> done) {
+        change(change, MAX_ATTEMPTS, done);
+    }
+
+    /// `done` runs on the event loop when this node shows what was changed at others, if that can be known.
+    void refresh(Runnable done) {
+        topology.awaitLatest().whenComplete((ignored, error) -> runOnEventLoop("a read of the topology", done));
+    }
+
+    /// The connection ends: its exclusive queues go. Nothing is asked again from now on, so that this stays the last word.
+    void onConnectionClosed(String owner, Runnable done) {
+        closed = true;
+        topology.onConnectionClosed(owner).whenComplete((outcome, error) -> runOnEventLoop(owner, done));
+    }
+
+    private void runOnEventLoop(Object operation, Runnable action) {
+        try {
+            connection.runOnEventLoop(action);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("The event loop ended before {} was done", operation);
+        }
+    }
+
+    private void change(TopologyChange change, int attemptsLeft, Consumer<TopologyOutcome> done) {
+        topology.change(change)
+                .whenComplete(
+                        (outcome, error) ->
+                                runOnEventLoop(
+                                        change,
+                                        () -> onChangeCompleted(change, attemptsLeft, outcome, error, done)));
+    }
+
+    private void onChangeCompleted(
+            TopologyChange change,
+            int attemptsLeft,
+            @Nullable TopologyOutcome outcome,
+            @Nullable Throwable error,
+            Consumer<TopologyOutcome> done) {
+        if (error != null || outcome == null) {
+            LOG.error("{} failed", change, error);
+            done.accept(new TopologyOutcome.Unknown("see the log of the node"));
+        } else if (outcome instanceof TopologyOutcome.Unknown && attemptsLeft > 1 && !closed) {
+            change(change, attemptsLeft - 1, done);
+        } else {
+            done.accept(outcome);
+        }
+    }
+
+    /// The error of AMQP for a reason of messaging.
+    static AmqpException toAmqpException(Reason reason, String message) {
+        ReplyCode code =
+                switch (reason) {
+                    case NOT_FOUND, INACCESSIBLE -> ReplyCode.NOT_FOUND;
+                    case PRECONDITION_FAILED -> ReplyCode.PRECONDITION_FAILED;
+                    case ACCESS_REFUSED -> ReplyCode.ACCESS_REFUSED;
+                    case RESOURCE_LOCKED -> ReplyCode.RESOURCE_LOCKED;
+                    case COMMAND_INVALID -> ReplyCode.COMMAND_INVALID;
+                    case UNAVAILABLE -> ReplyCode.RESOURCE_ERROR;
+                };
+        return new AmqpException(code, message, reason == Reason.RESOURCE_LOCKED);
+    }
+}

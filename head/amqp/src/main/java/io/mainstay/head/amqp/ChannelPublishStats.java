@@ -1,0 +1,92 @@
+package io.mainstay.head.amqp;
+
+import io.mainstay.messaging.api.TrafficCounters;
+import io.mainstay.messaging.api.TrafficCounters.Counter;
+
+/// What one channel published in this turn; [Traffic] hears of it at the turn's end. Event loop only.
+final class ChannelPublishStats {
+
+    private final TrafficCounters traffic;
+    private final String vhost;
+    private final int[] sizes = new int[TrafficCounters.sizeBucketCount()];
+    private long bytes;
+    private long received;
+    private long toConfirm;
+    private long routed;
+    private long confirmed;
+
+    /// The exchange of the latest message: most channels publish to one.
+    private String exchange = "";
+
+    private TrafficCounters.ExchangeCounters exchangeStats;
+    private long in;
+    private long out;
+
+    ChannelPublishStats(TrafficCounters traffic, String vhost) {
+        this.traffic = traffic;
+        this.vhost = vhost;
+        this.exchangeStats = traffic.exchange(vhost, exchange);
+    }
+
+    void recordReceived(String exchangeName, int bodyBytes, boolean needsConfirm) {
+        switchExchange(exchangeName);
+        in++;
+        received++;
+        toConfirm += needsConfirm ? 1 : 0;
+        bytes += bodyBytes;
+        sizes[TrafficCounters.sizeBucket(bodyBytes)]++;
+    }
+
+    /// It goes to that many queues.
+    void recordRouted(String exchangeName, int queues) {
+        switchExchange(exchangeName);
+        out += queues;
+        routed += queues;
+    }
+
+    /// It reached no queue.
+    void recordUnroutable(boolean returned) {
+        traffic.increment(returned ? Counter.RETURNED : Counter.DROPPED);
+    }
+
+    void recordConfirmed() {
+        confirmed++;
+    }
+
+    private void switchExchange(String name) {
+        if (!name.equals(exchange)) {
+            flushExchange();
+            exchange = name;
+            exchangeStats = traffic.exchange(vhost, name);
+        }
+    }
+
+    private void flushExchange() {
+        if (in != 0 || out != 0) {
+            exchangeStats.add(in, out);
+            in = 0;
+            out = 0;
+        }
+    }
+
+    void flush() {
+        flushExchange();
+        if (received > 0) {
+            traffic.add(Counter.RECEIVED, received);
+            traffic.add(Counter.RECEIVED_CONFIRM, toConfirm);
+            traffic.addSizes(sizes, bytes);
+            java.util.Arrays.fill(sizes, 0);
+            received = 0;
+            toConfirm = 0;
+            bytes = 0;
+        }
+        if (routed > 0) {
+            traffic.add(Counter.ROUTED, routed);
+            routed = 0;
+        }
+        if (confirmed > 0) {
+            traffic.add(Counter.CONFIRMED, confirmed);
+            confirmed = 0;
+        }
+    }
+}

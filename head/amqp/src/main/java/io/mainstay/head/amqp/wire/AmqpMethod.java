@@ -1,0 +1,143 @@
+package io.mainstay.head.amqp.wire;
+
+import io.mainstay.messaging.message.FieldTable;
+
+/// A method that a client may send, as [MethodDecoder] reads it. Fields that AMQP keeps as reserved are not among them.
+public sealed interface AmqpMethod {
+
+    // Connection, class 10.
+
+    /// @param response what the mechanism asks for, at most a frame
+    record ConnectionStartOk(
+            FieldTable clientProperties, String mechanism, byte[] response, String locale)
+            implements AmqpMethod {}
+
+    record ConnectionSecureOk(byte[] response) implements AmqpMethod {}
+
+    /// @param frameMax bytes, 0: no limit
+    /// @param heartbeat seconds, 0: none
+    record ConnectionTuneOk(int channelMax, long frameMax, int heartbeat) implements AmqpMethod {}
+
+    record ConnectionOpen(String vhost) implements AmqpMethod {}
+
+    record ConnectionClose(int code, String text) implements AmqpMethod {}
+
+    record ConnectionCloseOk() implements AmqpMethod {}
+
+    record ConnectionUpdateSecret(byte[] secret, String reason) implements AmqpMethod {}
+
+    // Channel, class 20.
+
+    record ChannelOpen() implements AmqpMethod {}
+
+    record ChannelFlow(boolean active) implements AmqpMethod {}
+
+    record ChannelFlowOk(boolean active) implements AmqpMethod {}
+
+    record ChannelClose(int code, String text) implements AmqpMethod {}
+
+    record ChannelCloseOk() implements AmqpMethod {}
+
+    // Access, class 30.
+
+    record AccessRequest() implements AmqpMethod {}
+
+    // Exchange, class 40.
+
+    record ExchangeDeclare(
+            String exchange,
+            String type,
+            boolean passive,
+            boolean durable,
+            boolean autoDelete,
+            boolean internal,
+            boolean noWait,
+            FieldTable arguments)
+            implements AmqpMethod {}
+
+    record ExchangeDelete(String exchange, boolean ifUnused, boolean noWait) implements AmqpMethod {}
+
+    record ExchangeBind(
+            String destination,
+            String source,
+            String routingKey,
+            boolean noWait,
+            FieldTable arguments)
+            implements AmqpMethod {}
+
+    record ExchangeUnbind(
+            String destination,
+            String source,
+            String routingKey,
+            boolean noWait,
+            FieldTable arguments)
+            implements AmqpMethod {}
+
+    // Queue, class 50.
+
+    record QueueDeclare(
+            String queue,
+            boolean passive,
+            boolean durable,
+            boolean exclusive,
+            boolean autoDelete,
+            boolean noWait,
+            FieldTable arguments)
+            implements AmqpMethod {}
+
+    record QueueBind(
+            String queue, String exchange, String routingKey, boolean noWait, FieldTable arguments)
+            implements AmqpMethod {}
+
+    record QueuePurge(String queue, boolean noWait) implements AmqpMethod {}
+
+    record QueueDelete(String queue, boolean ifUnused, boolean ifEmpty, boolean noWait)
+            implements AmqpMethod {}
+
+    record QueueUnbind(String queue, String exchange, String routingKey, FieldTable arguments)
+            implements AmqpMethod {}
+
+    // Basic, class 60.
+
+    record BasicQos(long prefetchSize, int prefetchCount, boolean global) implements AmqpMethod {}
+
+    record BasicConsume(
+            String queue,
+            String consumerTag,
+            boolean noLocal,
+            boolean noAck,
+            boolean exclusive,
+            boolean noWait,
+            FieldTable arguments)
+            implements AmqpMethod {}
+
+    record BasicCancel(String consumerTag, boolean noWait) implements AmqpMethod {}
+
+    record BasicCancelOk(String consumerTag) implements AmqpMethod {}
+
+    /// A content follows.
+    record BasicPublish(String exchange, String routingKey, boolean mandatory, boolean immediate)
+            implements AmqpMethod {}
+
+    record BasicGet(String queue, boolean noAck) implements AmqpMethod {}
+
+    record BasicAck(long deliveryTag, boolean multiple) implements AmqpMethod {}
+
+    record BasicReject(long deliveryTag, boolean requeue) implements AmqpMethod {}
+
+    record BasicRecoverAsync(boolean requeue) implements AmqpMethod {}
+
+    record BasicRecover(boolean requeue) implements AmqpMethod {}
+
+    record BasicNack(long deliveryTag, boolean multiple, boolean requeue) implements AmqpMethod {}
+
+    // Confirm, class 85, and tx, class 90.
+
+    record ConfirmSelect(boolean noWait) implements AmqpMethod {}
+
+    record TxSelect() implements AmqpMethod {}
+
+    record TxCommit() implements AmqpMethod {}
+
+    record TxRollback() implements AmqpMethod {}
+}

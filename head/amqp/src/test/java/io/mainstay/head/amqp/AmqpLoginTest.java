@@ -1,0 +1,130 @@
+package io.mainstay.head.amqp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.access.api.Role;
+import io.mainstay.head.amqp.AmqpHeadConfig.LoginName;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.Credentials;
+import io.mainstay.head.base.Principal;
+import io.mainstay.head.base.Verdict;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+import javax.security.auth.x500.X500Principal;
+
+/// Who comes in, from where, by which mechanism.
+class AmqpLoginTest {
+
+    /// Everybody is a user.
+    private static final Authenticator ACCEPT_ALL =
+            new Authenticator() {
+                @Override
+                public boolean isRequired() {
+                    return true;
+                }
+
+                @Override
+                public Verdict checkFast(Credentials credentials) {
+                    return new Verdict.Granted(new Principal(AmqpLogin.userName(credentials), Role.CLIENT));
+                }
+
+                @Override
+                public void check(Credentials credentials, Consumer<Verdict> done) {
+                    done.accept(checkFast(credentials));
+                }
+            };
+
+    private static AmqpLogin.Outcome login(
+            Authenticator users, boolean loopback, String mechanism, String response) {
+        List<AmqpLogin.Outcome> outcomes = new ArrayList<>();
+        new AmqpLogin(users, AmqpHeadConfig.LOOPBACK_USERS, loopback, "CN=orders")
+                .authenticate(mechanism, response.getBytes(StandardCharsets.UTF_8), outcomes::add);
+        assertThat(outcomes).hasSize(1);
+        return outcomes.getFirst();
+    }
+
+    private static @Nullable String loggedInUser(
+            Authenticator users, boolean loopback, String mechanism, String response) {
+        return login(users, loopback, mechanism, response)
+                        instanceof AmqpLogin.Outcome.Granted(Principal user)
+                ? user.name()
+                : null;
+    }
+
+    @Test
+    void guestConnectsFromLocalhostOnly() {
+        for (Authenticator users : List.of(ACCEPT_ALL, Authenticator.open())) {
+            assertThat(loggedInUser(users, true, AmqpSaslParser.PLAIN, "\0guest\0guest")).isEqualTo("guest");
+            assertThat(loggedInUser(users, false, AmqpSaslParser.PLAIN, "\0guest\0guest")).isNull();
+        }
+        assertThat(loggedInUser(ACCEPT_ALL, false, AmqpSaslParser.PLAIN, "\0app\0secret")).isEqualTo("app");
+    }
+
+    @Test
+    void loopbackUsersAreConfigurable() {
+        for (boolean restricted : new boolean[] {false, true}) {
+            new AmqpLogin(ACCEPT_ALL, restricted ? Set.of("app") : Set.of(), false, null)
+                    .authenticate(
+                            AmqpSaslParser.PLAIN,
+                            "\0app\0secret".getBytes(StandardCharsets.UTF_8),
+                            outcome ->
+                                    assertThat(outcome instanceof AmqpLogin.Outcome.Granted)
+                                            .isEqualTo(!restricted));
+        }
+        // Without users nobody comes from elsewhere, whatever is set.
+        new AmqpLogin(Authenticator.open(), Set.of(), false, null)
+                .authenticate(
+                        AmqpSaslParser.PLAIN,
+                        "\0guest\0guest".getBytes(StandardCharsets.UTF_8),
+                        outcome -> assertThat(outcome).isInstanceOf(AmqpLogin.Outcome.Rejected.class));
+    }
+
+    @Test
+    void withoutUsersOnlyGuestCanLogIn() {
+        Authenticator none = Authenticator.open();
+        assertThat(loggedInUser(none, true, AmqpSaslParser.PLAIN, "\0guest\0wrong")).isNull();
+        assertThat(loggedInUser(none, true, AmqpSaslParser.PLAIN, "\0app\0guest")).isNull();
+        assertThat(loggedInUser(none, true, AmqpSaslParser.EXTERNAL, "")).isNull();
+    }
+
+    @Test
+    void certificateAuthenticatesTheUserItNames() {
+        assertThat(loggedInUser(ACCEPT_ALL, false, AmqpSaslParser.EXTERNAL, "")).isEqualTo("CN=orders");
+        assertThat(loggedInUser(ACCEPT_ALL, false, AmqpSaslParser.EXTERNAL, "somebody")).isEqualTo("CN=orders");
+        AmqpLogin without = new AmqpLogin(ACCEPT_ALL, Set.of(), true, null);
+        assertThat(without.mechanisms()).isEqualTo("PLAIN AMQPLAIN");
+        without.authenticate(
+                AmqpSaslParser.EXTERNAL,
+                new byte[0],
+                outcome -> assertThat(outcome).isInstanceOf(AmqpLogin.Outcome.Rejected.class));
+    }
+
+    @Test
+    void malformedCredentialsAreRejected() {
+        for (String response : List.of("", "guest", "\0guest", "\0guest\0guest\0more")) {
+            assertThat(loggedInUser(ACCEPT_ALL, true, AmqpSaslParser.PLAIN, response)).isNull();
+            assertThat(loggedInUser(ACCEPT_ALL, true, AmqpSaslParser.AMQPLAIN, response)).isNull();
+        }
+        assertThat(loggedInUser(ACCEPT_ALL, true, "RABBIT-CR-DEMO", "\0guest\0guest")).isNull();
+    }
+
+    @Test
+    void certificateNamesUseTheRabbitMqFormat() {
+        X500Principal subject =
+                new X500Principal("EMAILADDRESS=a@shop.example, CN=or\\,ders, OU=Sales, O=Shop");
+        assertThat(CertificateUserName.of(subject, LoginName.DISTINGUISHED_NAME))
+                .isEqualTo("EMAILADDRESS=a@shop.example,CN=or\\,ders,OU=Sales,O=Shop");
+        assertThat(CertificateUserName.of(subject, LoginName.COMMON_NAME)).isEqualTo("or,ders");
+        assertThat(CertificateUserName.of(new X500Principal("O=Shop"), LoginName.COMMON_NAME)).isNull();
+        assertThat(CertificateUserName.of(new X500Principal(""), LoginName.DISTINGUISHED_NAME))
+                .isNull();
+    }
+}

@@ -1,0 +1,107 @@
+package io.mainstay.head.rabbitmq;
+
+import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.FieldValue;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Field tables as JSON objects and back. JSON knows fewer types: integers come back as 64 bits, fractions as doubles, as at RabbitMQ.
+final class FieldTableJson {
+
+    /// Bytes of the name of a field.
+    private static final int MAX_NAME_BYTES = 255;
+
+    /// Tables in tables.
+    private static final int MAX_DEPTH = 32;
+
+    private FieldTableJson() {}
+
+    /// As RabbitMQ's API shows it: a field without a value is the text `undefined`.
+    static Map<String, @Nullable Object> toJson(FieldTable table) {
+        return fields(table, "undefined");
+    }
+
+    /// For definitions, which are read again: a field without a value is `null`.
+    static Map<String, @Nullable Object> toDefinitionsJson(FieldTable table) {
+        return fields(table, null);
+    }
+
+    private static Map<String, @Nullable Object> fields(FieldTable table, @Nullable String voidValue) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        table.values().forEach((name, value) -> fields.put(name, toJson(value, voidValue)));
+        return fields;
+    }
+
+    private static @Nullable Object toJson(Object value, @Nullable String voidValue) {
+        return switch (value) {
+            case FieldTable table -> fields(table, voidValue);
+            case List<?> list -> {
+                List<@Nullable Object> items = new ArrayList<>();
+                for (Object item : list) {
+                    items.add(toJson(item, voidValue));
+                }
+                yield items;
+            }
+            case FieldValue.UnsignedByte(int number) -> number;
+            case FieldValue.UnsignedShort(int number) -> number;
+            case FieldValue.UnsignedInt(long number) -> number;
+            case FieldValue.Timestamp(long seconds) -> seconds;
+            case FieldValue.Bytes(byte[] bytes) -> Base64.getEncoder().encodeToString(bytes);
+            case FieldValue.Void nothing -> voidValue;
+            default -> value;
+        };
+    }
+
+    static FieldTable fromJson(ObjectNode object) throws ManagementApiException {
+        return fromJson(object, 1);
+    }
+
+    private static FieldTable fromJson(ObjectNode object, int depth) throws ManagementApiException {
+        Map<String, Object> values = new LinkedHashMap<>();
+        for (Map.Entry<String, JsonNode> field : object.properties()) {
+            String name = field.getKey();
+            if (name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
+                throw ManagementApiException.badRequest(
+                        "the name of a field has more than %d bytes".formatted(MAX_NAME_BYTES));
+            }
+            values.put(name, value(name, field.getValue(), depth));
+        }
+        return new FieldTable(values);
+    }
+
+    private static Object value(String name, JsonNode value, int depth) throws ManagementApiException {
+        if (depth > MAX_DEPTH) {
+            throw ManagementApiException.badRequest("%s lies in more than %d tables".formatted(name, MAX_DEPTH));
+        }
+        return switch (value.getNodeType()) {
+            case STRING -> value.stringValue();
+            case BOOLEAN -> value.booleanValue();
+            case NUMBER -> {
+                if (value.isIntegralNumber() && !value.canConvertToLong()) {
+                    throw RabbitJsonBody.invalidField(name, value, "a number of 64 bits");
+                }
+                yield value.isIntegralNumber() ? (Object) value.longValue() : value.doubleValue();
+            }
+            case OBJECT -> fromJson((ObjectNode) value, depth + 1);
+            case ARRAY -> {
+                List<Object> items = new ArrayList<>();
+                for (JsonNode item : value) {
+                    items.add(value(name, item, depth + 1));
+                }
+                yield List.copyOf(items);
+            }
+            case NULL -> FieldValue.Void.VOID;
+            case BINARY, MISSING, POJO -> throw RabbitJsonBody.invalidField(name, value, "a JSON value");
+        };
+    }
+}

@@ -1,0 +1,76 @@
+package io.mainstay.head.rabbitmq;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AccessLimits;
+import io.mainstay.access.api.AccessOutcome;
+import io.mainstay.access.api.UserSecret;
+import io.mainstay.access.api.UserTags;
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.api.TopologyView.PermissionView;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// What happens when a user is made here while there are none: `guest`, who was there without being kept, becomes one of them first, so that whoever
+/// works with guest/guest goes on until somebody removes it, as at RabbitMQ.
+final class GuestUserBootstrap {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GuestUserBootstrap.class);
+    static final String DEFAULT_VHOST = "/";
+    private static final String ALL = ".*";
+
+    /// What guest may there.
+    static final PermissionView PERMISSION =
+            new PermissionView(AccessLimits.GUEST, DEFAULT_VHOST, ALL, ALL, ALL);
+
+    private GuestUserBootstrap() {}
+
+    /// Completes with [AccessOutcome.Done] when other users may be made.
+    static CompletableFuture<AccessOutcome> persistGuest(ManagementServices services) {
+        AccessControl access = services.access();
+        if (access.isAuthRequired()) {
+            return CompletableFuture.completedFuture(new AccessOutcome.Done(access.revision()));
+        }
+        warnAuthRequired(services);
+        LOG.info(
+                "{} with the password {} becomes a user: an administrator, from this machine only, until it is removed",
+                AccessLimits.GUEST,
+                AccessLimits.GUEST);
+        CompletableFuture<AccessOutcome> created = new CompletableFuture<>();
+        access.putTaggedUser(
+                AccessLimits.GUEST,
+                List.of(UserTags.ADMINISTRATOR),
+                new UserSecret.Password(AccessLimits.GUEST),
+                created::complete);
+        return created.thenCompose(
+                outcome ->
+                        outcome instanceof AccessOutcome.Done
+                                ? grantGuestPermission(services).thenApply(granted -> outcome)
+                                : CompletableFuture.completedFuture(outcome));
+    }
+
+    /// Clients that came without credentials so far want to know why they are refused.
+    static void warnAuthRequired(ManagementServices services) {
+        if (!services.access().isAuthRequired()) {
+            LOG.warn(
+                    "The first user is made in RabbitMQ's way: messaging asks for credentials from now on, the other ports stay as they are");
+        }
+    }
+
+    private static CompletableFuture<TopologyOutcome> grantGuestPermission(ManagementServices services) {
+        TopologyView view = services.view();
+        return view.vhost(DEFAULT_VHOST) == null
+                        || view.permission(AccessLimits.GUEST, DEFAULT_VHOST) != null
+                ? CompletableFuture.completedFuture(TopologyOutcome.Done.UNCHANGED)
+                : services.messaging()
+                        .topology()
+                        .change(
+                                new TopologyChange.PutPermission(
+                                        AccessLimits.GUEST, DEFAULT_VHOST, ALL, ALL, ALL));
+    }
+}

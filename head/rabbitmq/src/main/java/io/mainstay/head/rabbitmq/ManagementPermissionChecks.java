@@ -1,0 +1,41 @@
+package io.mainstay.head.rabbitmq;
+
+import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.TopologyView.Operation;
+import io.mainstay.messaging.message.FieldTable;
+
+/// What a declaration needs beside the right to configure what it declares: whoever leads messages into an exchange must be allowed to write there.
+final class ManagementPermissionChecks {
+
+    private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
+    private static final String ALTERNATE_EXCHANGE = "alternate-exchange";
+
+    private ManagementPermissionChecks() {}
+
+    static void checkDeadLetterExchange(RabbitRequest request, String queue, FieldTable arguments)
+            throws ManagementApiException {
+        if (arguments.get(DEAD_LETTER_EXCHANGE) instanceof String exchange) {
+            request.checkPermission(Operation.READ, queue);
+            request.checkPermission(Operation.WRITE, exchange);
+        }
+    }
+
+    /// Topic permissions are of topic exchanges only.
+    static void checkTopic(RabbitRequest request, String exchange, Operation operation, String key)
+            throws ManagementApiException {
+        ExchangeView view = request.vhost().exchange(exchange);
+        if (view != null && view.routing() == ExchangeView.Routing.TOPIC) {
+            request.caller()
+                    .checkTopicPermission(
+                            request.view(), request.pathParam(ManagementRoute.VHOST), exchange, operation, key);
+        }
+    }
+
+    static void checkAlternateExchange(RabbitRequest request, String name, FieldTable arguments)
+            throws ManagementApiException {
+        if (arguments.get(ALTERNATE_EXCHANGE) instanceof String exchange) {
+            request.checkPermission(Operation.READ, name);
+            request.checkPermission(Operation.WRITE, exchange);
+        }
+    }
+}

@@ -1,0 +1,217 @@
+package io.mainstay.head.rabbitmq;
+
+import io.mainstay.messaging.api.ComposedMessage;
+import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyView.Operation;
+import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.message.FieldTableException;
+import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.message.PublishId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// `POST /api/exchanges/{vhost}/{exchange}/publish`: answered when the message is durable in every queue that it went to.
+final class PublishMessageCall {
+
+    /// JSON around a body in base64.
+    private static final int OVERHEAD_BYTES = 1 << 20;
+
+    /// Routing keys, those of CC and BCC among them.
+    private static final int MAX_KEYS = 1024;
+
+    private PublishMessageCall() {}
+
+    static void publish(RabbitRequest request) throws ManagementApiException {
+        String exchange = RabbitExchangeCalls.nameFromPath(request.pathParam("exchange"));
+        if (request.vhost().exchange(exchange) == null) {
+            throw ManagementApiException.badRequest(
+                    "404 NOT_FOUND - no exchange '%s' in vhost '%s'"
+                            .formatted(exchange, request.pathParam(ManagementRoute.VHOST)));
+        }
+        request.checkPermission(Operation.WRITE, exchange);
+        String alarm = request.services().config().alarm().get();
+        if (!alarm.isEmpty()) {
+            throw ManagementApiException.unavailable("publishers are blocked: " + alarm);
+        }
+        long maxBytes = request.services().config().maxMessageBytes() * 4L / 3 + OVERHEAD_BYTES;
+        request.readBody(
+                (int) Math.min(Integer.MAX_VALUE, maxBytes),
+                body -> publish(request, RabbitExchangeCalls.requireExchange(request), body));
+    }
+
+    private static void publish(RabbitRequest request, ExchangeView exchange, RabbitJsonBody body)
+            throws ManagementApiException {
+        if (exchange.internal()) {
+            throw ManagementApiException.notAuthorised(
+                    "ACCESS_REFUSED - cannot publish to internal exchange '%s' in vhost '%s'"
+                            .formatted(exchange.name(), exchange.vhost()));
+        }
+        ComposedMessage message = parseMessage(request, exchange, body);
+        Set<String> keys = routingKeys(message);
+        if (keys.size() > MAX_KEYS) {
+            throw ManagementApiException.badRequest(
+                    "406 PRECONDITION_FAILED - the message has %d routing keys, allowed: up to %d"
+                            .formatted(keys.size(), MAX_KEYS));
+        }
+        for (String key : keys) {
+            ManagementPermissionChecks.checkTopic(request, exchange.name(), Operation.WRITE, key);
+        }
+        List<QueueView> targets = route(request.vhost(), exchange, message);
+        request.services()
+                .messaging()
+                .traffic()
+                .recordPublish(exchange.vhost(), exchange.name(), message.bodyBytes(), targets.size());
+        if (targets.isEmpty()) {
+            request.respond(200, Map.of("routed", false));
+        } else {
+            send(request, message, targets);
+        }
+    }
+
+    static void send(RabbitRequest request, ComposedMessage message, List<QueueView> targets) {
+        QueueSession session = RabbitQueueCalls.openSession(request);
+        session.publish(
+                message,
+                targets,
+                (sequence, outcome) ->
+                        request.<QueueSession.PublishOutcome>guarded(
+                                        result -> {
+                                            session.close();
+                                            respond(request, result);
+                                        })
+                                .accept(outcome),
+                1);
+        session.flush();
+    }
+
+    private static void respond(RabbitRequest request, QueueSession.PublishOutcome outcome)
+            throws ManagementApiException {
+        switch (outcome) {
+            case CONFIRMED -> request.respond(200, Map.of("routed", true));
+            case REJECTED ->
+                    throw ManagementApiException.badRequest(
+                            "rejected: a queue is full and refuses what is published");
+            case FAILED ->
+                    throw ManagementApiException.unavailable(
+                            "it is not known whether the message was kept; publish it again");
+        }
+    }
+
+    private static ComposedMessage parseMessage(RabbitRequest request, ExchangeView exchange, RabbitJsonBody body)
+            throws ManagementApiException {
+        MessageProperties properties = MessagePropertiesJson.fromJson(body.node("properties"));
+        String user = properties.userId();
+        if (user != null && !user.equals(request.caller().name())) {
+            throw ManagementApiException.badRequest(
+                    "406 PRECONDITION_FAILED - user_id property set to '%s' but authenticated user was '%s'"
+                            .formatted(user, request.caller().name()));
+        }
+        byte[] payload = decodePayload(body);
+        int max = request.services().config().maxMessageBytes();
+        if (payload.length > max) {
+            throw ManagementApiException.badRequest(
+                    "406 PRECONDITION_FAILED - message size %d is larger than configured max size %d"
+                            .formatted(payload.length, max));
+        }
+        int bytes = properties.bytes().remaining();
+        if (bytes > ComposedMessage.MAX_PROPERTIES_BYTES) {
+            throw ManagementApiException.badRequest(
+                    "406 PRECONDITION_FAILED - properties and headers have %d bytes, allowed: up to %d"
+                            .formatted(bytes, ComposedMessage.MAX_PROPERTIES_BYTES));
+        }
+        PublishId id = publishId(properties);
+        return new ComposedMessage(
+                exchange.name(),
+                MessagePropertiesJson.checkShortString("routing_key", body.requiredString("routing_key")),
+                id == null
+                        ? properties
+                        : properties.withHeaders(PublishId.stripHeaders(properties.headers())),
+                payload,
+                parseTtlMs(properties),
+                id);
+    }
+
+    private static @Nullable PublishId publishId(MessageProperties properties)
+            throws ManagementApiException {
+        try {
+            return PublishId.of(properties.headers());
+        } catch (FieldTableException e) {
+            throw ManagementApiException.badRequest(
+                    "406 PRECONDITION_FAILED - invalid message: " + e.getMessage());
+        }
+    }
+
+    private static byte[] decodePayload(RabbitJsonBody body) throws ManagementApiException {
+        String payload = body.requiredString("payload");
+        String encoding = body.requiredString("payload_encoding");
+        switch (encoding) {
+            case "string" -> {
+                return payload.getBytes(StandardCharsets.UTF_8);
+            }
+            case "base64" -> {
+                try {
+                    return Base64.getDecoder().decode(payload);
+                } catch (IllegalArgumentException e) {
+                    throw ManagementApiException.badRequest("the payload is not base64");
+                }
+            }
+            default ->
+                    throw ManagementApiException.badRequest(
+                            "payload_encoding is '%s', allowed: string, base64"
+                                    .formatted(encoding));
+        }
+    }
+
+    private static long parseTtlMs(MessageProperties properties) throws ManagementApiException {
+        String expiration = properties.expiration();
+        if (expiration == null) {
+            return -1;
+        }
+        try {
+            long ttl = Long.parseLong(expiration);
+            if (ttl >= 0 && ttl <= ComposedMessage.MAX_TTL_MS) {
+                return ttl;
+            }
+        } catch (NumberFormatException e) {
+            // Refused below, like one out of bounds.
+        }
+        throw ManagementApiException.badRequest(
+                "406 PRECONDITION_FAILED - invalid expiration '%s', allowed: milliseconds, 0 to %d"
+                        .formatted(expiration, ComposedMessage.MAX_TTL_MS));
+    }
+
+    /// The routing key, and those that the headers `CC` and `BCC` add.
+    private static Set<String> routingKeys(ComposedMessage message) {
+        Set<String> keys = new LinkedHashSet<>();
+        keys.add(message.routingKey());
+        for (String header : new String[] {"CC", "BCC"}) {
+            if (message.get().get(header) instanceof List<?> more) {
+                more.forEach(
+                        key -> {
+                            if (key instanceof String text) {
+                                keys.add(text);
+                            }
+                        });
+            }
+        }
+        return keys;
+    }
+
+    static List<QueueView> route(VhostView vhost, ExchangeView exchange, ComposedMessage message) {
+        Set<QueueView> targets = new LinkedHashSet<>();
+        for (String key : routingKeys(message)) {
+            vhost.route(exchange, key, message, targets);
+        }
+        return new ArrayList<>(targets);
+    }
+}

@@ -1,0 +1,86 @@
+package io.mainstay.head.rabbitmq;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// `/api/definitions`: everything, or what is in one virtual host.
+final class RabbitDefinitionCalls {
+
+    /// Some hundred thousand queues.
+    private static final int BODY_BYTES = 64 << 20;
+
+    private static final String ALL = "/api/definitions";
+    private static final String VHOST_PATH = ALL + "/{vhost}";
+
+    private RabbitDefinitionCalls() {}
+
+    static List<ManagementRoute> routes() {
+        return List.of(
+                ManagementRoute.get(
+                        ALL,
+                        RequiredUserTag.ADMINISTRATOR,
+                        request -> download(request, DefinitionsExport.exportAll(request.services()))),
+                ManagementRoute.get(
+                        VHOST_PATH,
+                        RequiredUserTag.ADMINISTRATOR,
+                        request ->
+                                download(
+                                        request,
+                                        DefinitionsExport.exportVhost(request.vhost(), request.services()))),
+                ManagementRoute.post(ALL, RequiredUserTag.ADMINISTRATOR, request -> importDefinitions(request, null)),
+                ManagementRoute.post(
+                        VHOST_PATH,
+                        RequiredUserTag.ADMINISTRATOR,
+                        request -> importDefinitions(request, request.pathParam(ManagementRoute.VHOST))));
+    }
+
+    private static void download(RabbitRequest request, Map<String, @Nullable Object> definitions)
+            throws ManagementApiException {
+        String file = request.query("download");
+        if (file != null && file.matches("[A-Za-z0-9._@-]{1,100}")) {
+            request.http()
+                    .response()
+                    .putHeader("Content-Disposition", "attachment; filename=" + file);
+        }
+        request.respond(200, definitions);
+    }
+
+    private static void importDefinitions(RabbitRequest request, @Nullable String vhost) {
+        request.readBody(
+                BODY_BYTES,
+                body ->
+                        request.await(
+                                DefinitionsImport.run(
+                                        request.services(),
+                                        request.caller(),
+                                        request.loop(),
+                                        body,
+                                        vhost),
+                                result -> respond(request, result)));
+    }
+
+    /// 204 as at RabbitMQ if everything is as the file says, 200 with what is not.
+    private static void respond(RabbitRequest request, DefinitionsImport.Result result)
+            throws ManagementApiException {
+        result.log();
+        if (!result.failures().isEmpty()) {
+            throw ManagementApiException.badRequest(
+                    "%d of %d definitions were refused, the others are in: %s"
+                            .formatted(
+                                    result.failures().size(),
+                                    result.items(),
+                                    result.summarize(result.failures())));
+        }
+        if (result.notes().isEmpty()) {
+            request.respondEmpty(204);
+        } else {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("imported", result.items());
+            fields.put("left_out", result.notes());
+            request.respond(200, fields);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.mainstay.head.rabbitmq;
+
+import io.mainstay.access.api.AccessOutcome;
+import io.mainstay.messaging.api.TopologyOutcome;
+
+/// The one table from our outcomes to RabbitMQ's answers.
+final class RabbitErrorMapper {
+
+    private RabbitErrorMapper() {}
+
+    static TopologyOutcome.Done requireDone(TopologyOutcome outcome) throws ManagementApiException {
+        return switch (outcome) {
+            case TopologyOutcome.Done done -> done;
+            case TopologyOutcome.Rejected(TopologyOutcome.Reason reason, String message) ->
+                    throw toException(reason, message);
+            case TopologyOutcome.Unknown(String message) ->
+                    throw ManagementApiException.unavailable(message);
+        };
+    }
+
+    static ManagementApiException toException(TopologyOutcome.Reason reason, String message) {
+        return switch (reason) {
+            case NOT_FOUND -> ManagementApiException.notFound(message);
+            case PRECONDITION_FAILED, COMMAND_INVALID -> ManagementApiException.badRequest(message);
+            case ACCESS_REFUSED -> ManagementApiException.notAuthorised("Access refused: " + message);
+            case RESOURCE_LOCKED -> ManagementApiException.badRequest("405 RESOURCE_LOCKED - " + message);
+            case INACCESSIBLE, UNAVAILABLE -> ManagementApiException.unavailable(message);
+        };
+    }
+
+    static void requireDone(AccessOutcome outcome) throws ManagementApiException {
+        switch (outcome) {
+            case AccessOutcome.Done done -> {}
+            case AccessOutcome.NotFound notFound -> throw ManagementApiException.notFound();
+            case AccessOutcome.Rejected(AccessOutcome.Reason reason, String why) ->
+                    throw switch (reason) {
+                        case INVALID, LAST_ADMIN, LIMIT -> ManagementApiException.badRequest(why);
+                        case UNAVAILABLE -> ManagementApiException.unavailable(why);
+                    };
+            case AccessOutcome.Unknown(String why) -> throw ManagementApiException.unavailable(why);
+        }
+    }
+}

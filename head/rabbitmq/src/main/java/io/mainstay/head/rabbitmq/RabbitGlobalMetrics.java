@@ -1,0 +1,150 @@
+package io.mainstay.head.rabbitmq;
+
+import io.mainstay.messaging.api.MessageCounts;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TrafficCounters;
+import io.mainstay.messaging.api.TrafficCounters.Counter;
+import io.mainstay.messaging.service.MessagingTotals;
+
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/// What RabbitMQ counts for each protocol and type of queue, `rabbitmq_global_…`, and what comes and goes.
+final class RabbitGlobalMetrics {
+
+    private static final String PREFIX = "rabbitmq_global_messages_";
+    private static final String PROTOCOL = RabbitMetricsWriter.labels("protocol", "amqp091");
+
+    /// @param name between the prefix and `_total`
+    private record PublishMetric(String name, Counter count, String help) {}
+
+    private record DeliveryMetric(String name, ToLongFunction<MessageCounts> count, String help) {}
+
+    private static final List<PublishMetric> PUBLISH_METRICS =
+            List.of(
+                    new PublishMetric("received", Counter.RECEIVED, "Messages received from publishers"),
+                    new PublishMetric(
+                            "received_confirm",
+                            Counter.RECEIVED_CONFIRM,
+                            "Messages received from publishers who wait for confirms"),
+                    new PublishMetric(
+                            "routed",
+                            Counter.ROUTED,
+                            "Messages routed to queues or streams, once for each"),
+                    new PublishMetric(
+                            "unroutable_dropped",
+                            Counter.DROPPED,
+                            "Messages that reached no queue and were dropped"),
+                    new PublishMetric(
+                            "unroutable_returned",
+                            Counter.RETURNED,
+                            "Messages that reached no queue and were returned"),
+                    new PublishMetric("confirmed", Counter.CONFIRMED, "Messages confirmed to publishers"));
+
+    private static final List<DeliveryMetric> DELIVERY_METRICS =
+            List.of(
+                    new DeliveryMetric(
+                            "delivered",
+                            MessageCounts::delivered,
+                            "Messages delivered to consumers"),
+                    new DeliveryMetric(
+                            "delivered_consume_manual_ack",
+                            MessageCounts::deliveredWithManualAck,
+                            "Messages delivered to consumers who acknowledge"),
+                    new DeliveryMetric(
+                            "delivered_consume_auto_ack",
+                            MessageCounts::deliveredNoAck,
+                            "Messages delivered to consumers who need not acknowledge"),
+                    new DeliveryMetric(
+                            "delivered_get_manual_ack",
+                            MessageCounts::got,
+                            "Messages taken by basic.get and to be acknowledged"),
+                    new DeliveryMetric(
+                            "delivered_get_auto_ack",
+                            MessageCounts::gotNoAck,
+                            "Messages taken by basic.get and settled with that"),
+                    new DeliveryMetric(
+                            "get_empty",
+                            MessageCounts::getEmpty,
+                            "basic.get that found no message"),
+                    new DeliveryMetric(
+                            "redelivered",
+                            MessageCounts::redelivered,
+                            "Messages delivered that may have been delivered before"),
+                    new DeliveryMetric(
+                            "acknowledged",
+                            MessageCounts::ackedByClients,
+                            "Messages acknowledged by clients"));
+
+    private record ChurnMetric(String name, Counter count) {}
+
+    private static final List<ChurnMetric> CHURN =
+            List.of(
+                    new ChurnMetric("connections_opened", Counter.CONNECTIONS_OPENED),
+                    new ChurnMetric("connections_closed", Counter.CONNECTIONS_CLOSED),
+                    new ChurnMetric("channels_opened", Counter.CHANNELS_OPENED),
+                    new ChurnMetric("channels_closed", Counter.CHANNELS_CLOSED),
+                    new ChurnMetric("queues_declared", Counter.QUEUES_DECLARED),
+                    new ChurnMetric("queues_created", Counter.QUEUES_CREATED),
+                    new ChurnMetric("queues_deleted", Counter.QUEUES_DELETED));
+
+    private RabbitGlobalMetrics() {}
+
+    /// @param publishers channels that are open and have published
+    /// @param consumers that are there
+    static void write(
+            RabbitMetricsWriter out,
+            TrafficCounters traffic,
+            MessagingTotals.Totals now,
+            long publishers,
+            long consumers) {
+        for (PublishMetric metric : PUBLISH_METRICS) {
+            out.family("counter", PREFIX + metric.name + "_total", metric.help)
+                    .value(PROTOCOL, traffic.get(metric.count));
+        }
+        for (DeliveryMetric metric : DELIVERY_METRICS) {
+            out.family("counter", PREFIX + metric.name + "_total", metric.help);
+            for (QueueView.Type type : QueueView.Type.values()) {
+                if (type != QueueView.Type.DELAYED) {
+                    MessageCounts counts = now.byType().getOrDefault(type, MessageCounts.NONE);
+                    out.value(labels(type), metric.count.applyAsLong(counts));
+                }
+            }
+        }
+        out.family("gauge", "rabbitmq_global_publishers", "Channels that have published")
+                .value(PROTOCOL, publishers);
+        out.family("gauge", "rabbitmq_global_consumers", "Consumers that are there")
+                .value(PROTOCOL, consumers);
+        writeSizeHistogram(out, traffic);
+        for (ChurnMetric metric : CHURN) {
+            out.counter(
+                    "rabbitmq_" + metric.name + "_total",
+                    "How many " + metric.name.replace('_', ' ') + " there were",
+                    traffic.get(metric.count));
+        }
+    }
+
+    private static String labels(QueueView.Type type) {
+        return RabbitMetricsWriter.labels(
+                "protocol",
+                "amqp091",
+                "queue_type",
+                "rabbit_%s_queue".formatted(RabbitJsonViews.lowerCaseName(type)));
+    }
+
+    private static void writeSizeHistogram(RabbitMetricsWriter out, TrafficCounters traffic) {
+        out.family(
+                "histogram",
+                "rabbitmq_message_size_bytes",
+                "Size of messages received from publishers");
+        long sum = 0;
+        for (int i = 0; i < TrafficCounters.sizeBucketCount(); i++) {
+            sum += traffic.messagesInBucket(i);
+            double bound = TrafficCounters.upperBound(i);
+            String upperBound = Double.isInfinite(bound) ? "+Inf" : Long.toString((long) bound);
+            out.value("_bucket", PROTOCOL + ",le=\"" + upperBound + "\"", sum);
+        }
+        out.value("_count", PROTOCOL, sum);
+        out.value("_sum", PROTOCOL, traffic.bytes());
+    }
+}

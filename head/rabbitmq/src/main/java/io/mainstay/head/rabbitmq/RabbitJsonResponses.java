@@ -1,0 +1,24 @@
+package io.mainstay.head.rabbitmq;
+
+import io.mainstay.head.web.JsonAnswers;
+import io.vertx.core.http.HttpServerRequest;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// Answers in JSON, with RabbitMQ's two fields for errors.
+final class RabbitJsonResponses {
+
+    private RabbitJsonResponses() {}
+
+    static void send(HttpServerRequest request, int status, Object value) {
+        JsonAnswers.answer(request, status, value);
+    }
+
+    static void sendError(HttpServerRequest request, int status, String error, String reason) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("error", error);
+        fields.put("reason", reason);
+        send(request, status, fields);
+    }
+}

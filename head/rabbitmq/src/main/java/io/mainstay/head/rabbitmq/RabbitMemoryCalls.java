@@ -1,0 +1,103 @@
+package io.mainstay.head.rabbitmq;
+
+import io.mainstay.head.base.ProcessFacts;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// `/api/nodes/{node}/memory`: what RabbitMQ tells of Erlang's memory, with what the JVM keeps apart. All processes share one heap, so it stands under `other_proc`, and
+/// the kinds of processes have nothing of their own.
+final class RabbitMemoryCalls {
+
+    private static final String MEMORY = "/api/nodes/{node}/memory";
+
+    private static final List<String> PROCESS_CATEGORIES =
+            List.of(
+                    "connection_readers",
+                    "connection_writers",
+                    "connection_channels",
+                    "connection_other",
+                    "queue_procs",
+                    "queue_slave_procs",
+                    "quorum_queue_procs",
+                    "quorum_queue_dlx_procs",
+                    "stream_queue_procs",
+                    "stream_queue_replica_reader_procs",
+                    "stream_queue_coordinator_procs",
+                    "plugins",
+                    "metadata_store");
+    private static final List<String> TABLE_CATEGORIES =
+            List.of(
+                    "metrics",
+                    "mgmt_db",
+                    "mnesia",
+                    "quorum_ets",
+                    "metadata_store_ets",
+                    "other_ets",
+                    "msg_index",
+                    "atom",
+                    "other_system");
+
+    private RabbitMemoryCalls() {}
+
+    static List<ManagementRoute> routes() {
+        return List.of(
+                ManagementRoute.get(MEMORY, RequiredUserTag.MONITORING, RabbitMemoryCalls::showAbsolute),
+                ManagementRoute.get(MEMORY + "/relative", RequiredUserTag.MONITORING, RabbitMemoryCalls::showRelative));
+    }
+
+    private static Map<String, Object> breakdown(ProcessFacts.Memory memory) {
+        Map<String, Object> parts = new LinkedHashMap<>();
+        PROCESS_CATEGORIES.forEach(name -> parts.put(name, 0L));
+        parts.put("other_proc", memory.heap());
+        TABLE_CATEGORIES.forEach(name -> parts.put(name, 0L));
+        parts.put("binary", memory.buffers());
+        parts.put("code", memory.code());
+        parts.put("allocated_unused", Math.max(0, memory.heapCommitted() - memory.heap()));
+        parts.put("reserved_unallocated", Math.max(0, memory.resident() - allocated(memory)));
+        return parts;
+    }
+
+    private static long allocated(ProcessFacts.Memory memory) {
+        return memory.heapCommitted() + memory.code() + memory.buffers();
+    }
+
+    private static ProcessFacts.Memory memory(RabbitRequest request) throws ManagementApiException {
+        RabbitNodeCalls.checkNode(request);
+        return request.services().config().nodeInfo().get().process().memory();
+    }
+
+    private static void showAbsolute(RabbitRequest request) throws ManagementApiException {
+        request.respond(200, Map.of("memory", absoluteJson(memory(request))));
+    }
+
+    /// Also part of a node that is asked for with `memory=true`.
+    static Map<String, Object> absoluteJson(ProcessFacts.Memory memory) {
+        Map<String, Object> parts = breakdown(memory);
+        parts.put("strategy", "rss");
+        Map<String, Object> total = new LinkedHashMap<>();
+        total.put("erlang", memory.heap() + memory.code() + memory.buffers());
+        total.put("rss", memory.resident());
+        total.put("allocated", allocated(memory));
+        parts.put("total", total);
+        return parts;
+    }
+
+    /// In per cent of what the process has; what is there at all has 1 at least.
+    private static void showRelative(RabbitRequest request) throws ManagementApiException {
+        ProcessFacts.Memory memory = memory(request);
+        Map<String, Object> parts = new LinkedHashMap<>();
+        parts.put("total", 100);
+        breakdown(memory)
+                .forEach(
+                        (name, bytes) -> {
+                            long part = ((Number) bytes).longValue();
+                            long totalBytes = Math.max(1, memory.resident());
+                            parts.put(
+                                    name,
+                                    part == 0 ? 0 : Math.max(1, Math.round(100.0 * part / totalBytes)));
+                        });
+        request.respond(200, Map.of("memory", parts));
+    }
+}

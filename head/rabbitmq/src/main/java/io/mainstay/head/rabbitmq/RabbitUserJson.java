@@ -1,0 +1,81 @@
+package io.mainstay.head.rabbitmq;
+
+import io.mainstay.access.api.HashAlgorithm;
+import io.mainstay.access.api.UserSecret;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// A user as RabbitMQ's JSON has it.
+final class RabbitUserJson {
+
+    /// Field with a hash that this node made.
+    static final String MAINSTAY_HASH_FIELD = "mainstay_password_hash";
+
+    private RabbitUserJson() {}
+
+    /// A list (since 3.9), or text with commas between.
+    static List<String> parseTags(RabbitJsonBody body) throws ManagementApiException {
+        JsonNode value = body.node("tags");
+        if (value == null) {
+            // Versions up to 2.3 said it so.
+            if (body.node("administrator") != null) {
+                return body.bool("administrator", false) ? List.of("administrator") : List.of();
+            }
+            throw ManagementApiException.badRequest("tags_not_present");
+        }
+        List<String> tags = new ArrayList<>();
+        if (value.isString()) {
+            for (String tag : value.stringValue().split(",")) {
+                addTag(tags, tag);
+            }
+        } else if (value.isArray()) {
+            for (JsonNode tag : value) {
+                if (!tag.isString()) {
+                    throw RabbitJsonBody.invalidField("tags", tag, "texts");
+                }
+                addTag(tags, tag.stringValue());
+            }
+        } else {
+            throw RabbitJsonBody.invalidField("tags", value, "a list of texts, or text with commas between");
+        }
+        return tags;
+    }
+
+    private static void addTag(List<String> tags, String tag) {
+        String stripped = tag.strip();
+        if (!stripped.isEmpty()) {
+            tags.add(stripped);
+        }
+    }
+
+    /// A password, or a hash; with neither, and with an empty hash, no password is right.
+    static UserSecret parseSecret(RabbitJsonBody body) throws ManagementApiException {
+        String password = body.string("password");
+        if (password != null && !password.isEmpty()) {
+            return new UserSecret.Password(password);
+        }
+        String mainstayHash = body.string(MAINSTAY_HASH_FIELD);
+        if (mainstayHash != null) {
+            return new UserSecret.Hashed(HashAlgorithm.ARGON_2.externalName(), mainstayHash);
+        }
+        String hash = body.string("password_hash", "");
+        if (hash.isEmpty()) {
+            return new UserSecret.None();
+        }
+        String algorithmName = body.string("hashing_algorithm");
+        @Nullable HashAlgorithm algorithm =
+                algorithmName == null ? HashAlgorithm.detect(hash) : HashAlgorithm.of(algorithmName);
+        if (algorithm == null) {
+            throw ManagementApiException.badRequest(
+                    algorithmName == null
+                            ? "the password hash is of no known algorithm"
+                            : "hashing_algorithm is '%s', which is not known here".formatted(algorithmName));
+        }
+        return new UserSecret.Hashed(algorithm.externalName(), hash);
+    }
+}
