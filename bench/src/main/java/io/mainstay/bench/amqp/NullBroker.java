@@ -30,7 +30,7 @@ public final class NullBroker {
                                 AmqpHeadConfig.LOOPBACK_USERS,
                                 "null"),
                         new NullMessaging(),
-                        Authenticator.open(),
+                        Authenticator.allowAll(),
                         RealPlatform.at(Path.of(args[0])));
         System.out.println(head.port());
         while (System.in.read() >= 0) {}

@@ -1,7 +1,7 @@
 package io.mainstay.server.command;
 
 import io.mainstay.head.base.HeadFactory;
-import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.config.TlsFiles;
 
@@ -32,7 +32,7 @@ final class ConfigChecks {
         for (HeadFactory head : config.house().heads()) {
             if (head.isEnabled(config.values())) {
                 head.ports().stream()
-                        .filter(port -> port.isOn(config.values()))
+                        .filter(port -> port.isEnabled(config.values()))
                         .map(port -> port(port.id(), config.bind(), port.port(config.values())))
                         .forEach(findings::add);
             }
@@ -51,7 +51,7 @@ final class ConfigChecks {
 
     /// @param now what the end of the certificate is compared with
     static Finding tls(NodeConfig config, Instant now) {
-        TlsKeys tls = config.tls();
+        TlsKeyFiles tls = config.tls();
         if (tls == null) {
             return config.beyondLoopback()
                     ? Finding.warn(

@@ -61,7 +61,7 @@ final class LocalNode {
         if (number > 1) {
             for (HeadFactory head : House.MAINSTAY.heads()) {
                 for (HeadPort port : head.ports()) {
-                    settings.put(port.id() + ".port", "" + (port.usualPort() + further));
+                    settings.put(port.id() + ".port", "" + (port.defaultPort() + further));
                 }
             }
         }

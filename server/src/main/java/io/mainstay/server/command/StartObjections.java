@@ -77,9 +77,9 @@ final class StartObjections {
 
     private void ports() {
         config.house().heads().stream()
-                .filter(head -> head.isEnabled(config.values()) && !head.yields(config.values()))
+                .filter(head -> head.isEnabled(config.values()) && !head.toleratesPortConflict(config.values()))
                 .flatMap(head -> head.ports().stream())
-                .filter(port -> port.isOn(config.values()) && port.port(config.values()) != 0)
+                .filter(port -> port.isEnabled(config.values()) && port.port(config.values()) != 0)
                 .forEach(port -> port(port.id() + ".port", port.port(config.values())));
     }
 

@@ -1,6 +1,6 @@
 package io.mainstay.server.config;
 
-import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.server.house.House;
 
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ public record NodeConfig(
         Path dataDir,
         String nodeId,
         String bind,
-        @Nullable TlsKeys tls,
+        @Nullable TlsKeyFiles tls,
         int dataGroups,
         Journal journal,
         int memoryWatermarkPercent,
@@ -80,7 +80,7 @@ public record NodeConfig(
                 Path.of(values.text("data.dir")),
                 values.text("node.id"),
                 values.text("bind"),
-                certificate == null || key == null ? null : new TlsKeys(certificate, key),
+                certificate == null || key == null ? null : new TlsKeyFiles(certificate, key),
                 values.intValue("groups.data"),
                 new Journal(
                         values.intValue("journal.segment-bytes"),

@@ -1,9 +1,9 @@
 package io.mainstay.server.config;
 
 import io.mainstay.common.setting.Setting;
-import io.mainstay.head.base.TlsKeys;
-import io.mainstay.head.base.TlsPair;
-import io.mainstay.head.base.TlsPair.Unusable;
+import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsKeyMaterial;
+import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -17,18 +17,18 @@ public final class TlsFiles {
     private TlsFiles() {}
 
     /// A sentence that names the key of the configuration and the file, or nothing if all is well.
-    public static Optional<String> objection(TlsKeys tls) {
+    public static Optional<String> objection(TlsKeyFiles tls) {
         try {
-            TlsPair.read(OWN, "tls.key", tls);
+            TlsKeyMaterial.read(OWN, "tls.key", tls);
             return Optional.empty();
-        } catch (Unusable unusable) {
+        } catch (InvalidFileException unusable) {
             return Optional.of(String.valueOf(unusable.getMessage()));
         }
     }
 
     /// Whether every file can be used that a node of this configuration speaks TLS with, those of single heads among them.
     public static Optional<String> objection(NodeConfig config) {
-        TlsKeys tls = config.tls();
+        TlsKeyFiles tls = config.tls();
         if (tls == null) {
             return Optional.empty();
         }
@@ -45,22 +45,22 @@ public final class TlsFiles {
 
     private static Optional<String> objection(String key, Path file) {
         try {
-            TlsPair.certificates(key, file);
+            TlsKeyMaterial.readCertificates(key, file);
             return Optional.empty();
-        } catch (Unusable unusable) {
+        } catch (InvalidFileException unusable) {
             return Optional.of(String.valueOf(unusable.getMessage()));
         }
     }
 
     /// When the node's own certificate ends, or nothing if that cannot be read: [#objection] says why.
-    public static Optional<Instant> end(TlsKeys tls) {
+    public static Optional<Instant> end(TlsKeyFiles tls) {
         try {
             return Optional.of(
-                    TlsPair.certificates(OWN, tls.certificate())
+                    TlsKeyMaterial.readCertificates(OWN, tls.certificate())
                             .getFirst()
                             .getNotAfter()
                             .toInstant());
-        } catch (Unusable unusable) {
+        } catch (InvalidFileException unusable) {
             return Optional.empty();
         }
     }

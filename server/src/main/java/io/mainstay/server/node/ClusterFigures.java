@@ -1,7 +1,7 @@
 package io.mainstay.server.node;
 
 import io.mainstay.cli.VersionCommand;
-import io.mainstay.head.base.ClusterStatus;
+import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.MetaBootstrap;
@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 
 /// What heads may tell of the cluster: each call asks all nodes.
-final class ClusterFigures implements ClusterStatus {
+final class ClusterFigures implements ClusterAdmin {
 
     private final ClusterManager cluster;
     private final RaftGroups groups;
@@ -128,7 +128,7 @@ final class ClusterFigures implements ClusterStatus {
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> mayStop(String node) {
+    public CompletionStage<Map<String, Object>> checkSafeToStop(String node) {
         return pictures.take()
                 .thenApply(
                         now -> {
@@ -210,7 +210,7 @@ final class ClusterFigures implements ClusterStatus {
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> finish(boolean dryRun) {
+    public CompletionStage<Map<String, Object>> finalizeUpgrade(boolean dryRun) {
         Placement now = placement.placement();
         Upgrade upgrade = Upgrade.of(now, cluster.members());
         if (!upgrade.objection().isEmpty()) {
@@ -230,12 +230,12 @@ final class ClusterFigures implements ClusterStatus {
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> replaceAuthority() {
+    public CompletionStage<Map<String, Object>> rotateCa() {
         return cluster.rotateCa().thenApply(done -> Map.of());
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> removal(String node) {
+    public CompletionStage<Map<String, Object>> planRemoval(String node) {
         return pictures.take()
                 .thenApply(
                         now -> {
@@ -281,7 +281,7 @@ final class ClusterFigures implements ClusterStatus {
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> replacement(String node) {
+    public CompletionStage<Map<String, Object>> planReplacement(String node) {
         return moves.replacement(node);
     }
 
@@ -298,17 +298,17 @@ final class ClusterFigures implements ClusterStatus {
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> copies(String from, String to) {
+    public CompletionStage<Map<String, Object>> planReplicaMove(String from, String to) {
         return copies.plan(from, to);
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> moveCopies(String from, String to) {
+    public CompletionStage<Map<String, Object>> moveReplicas(String from, String to) {
         return copies.move(from, to);
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> keepCopies(String node) {
+    public CompletionStage<Map<String, Object>> cancelReplicaMove(String node) {
         return copies.keep(node);
     }
 }

@@ -1,7 +1,7 @@
 package io.mainstay.server.node;
 
 import io.mainstay.head.base.NodeStatus;
-import io.mainstay.head.base.ProcessFacts;
+import io.mainstay.head.base.ProcessStats;
 import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.server.history.History;
@@ -27,7 +27,7 @@ record CoreStatus(
         VitalsMonitor vitals,
         long diskLimitBytes,
         ProcessProbe probe,
-        @Nullable Instant certificateEnd)
+        @Nullable Instant certificateExpiry)
         implements NodeStatus {
 
     @Override
@@ -41,7 +41,7 @@ record CoreStatus(
     }
 
     @Override
-    public boolean ready() {
+    public boolean isReady() {
         return core.isReady();
     }
 
@@ -81,7 +81,7 @@ record CoreStatus(
     }
 
     @Override
-    public ProcessFacts process() {
+    public ProcessStats process() {
         return probe.now();
     }
 

@@ -38,7 +38,7 @@ final class Heads {
             if (!queues && factory.requiresDataReplica() && factory.isEnabled(context.settings())) {
                 LOG.info(
                         "{} is not served here: what it needs is on other nodes of the cluster",
-                        factory.ports().getFirst().speaks());
+                        factory.ports().getFirst().description());
             } else if (factory.isEnabled(context.settings())) {
                 start(factory, context, parts);
             }
@@ -51,7 +51,7 @@ final class Heads {
             parts.add(head);
             running.add(head);
         } catch (PortUnavailableException taken) {
-            if (!factory.yields(context.settings())) {
+            if (!factory.toleratesPortConflict(context.settings())) {
                 throw taken;
             }
             LOG.warn("{} The node goes on without this head.", taken.getMessage());

@@ -5,13 +5,13 @@ import io.mainstay.cli.BuildInfo;
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.NodeServices;
 import io.mainstay.head.base.AccessAuthenticator;
-import io.mainstay.head.base.ClusterStatus;
+import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadContext.NodeIdentity;
 import io.mainstay.head.base.NodeBackup;
 import io.mainstay.head.base.NodeStatus;
-import io.mainstay.head.base.TlsKeys;
-import io.mainstay.head.web.EventLoops;
+import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ImpairmentFailover;
 import io.mainstay.kernel.cluster.PlacementMachine;
@@ -121,7 +121,7 @@ public final class Node implements StartedNode {
         if (tracing != null) {
             metrics.tracing(tracing);
         }
-        Vertx vertx = tracing == null ? EventLoops.start() : EventLoops.start(tracing.requests());
+        Vertx vertx = tracing == null ? HttpEventLoops.start() : HttpEventLoops.start(tracing.requests());
         parts.add(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
         ResourceAlarm alarm =
                 new ResourceAlarm(
@@ -254,7 +254,7 @@ public final class Node implements StartedNode {
         IntFunction<List<String>> alone =
                 node -> LoneQueues.of(services.get(Messaging.class).topology().view(), node);
         services.register(
-                ClusterStatus.class,
+                ClusterAdmin.class,
                 new ClusterFigures(
                         core.cluster(),
                         core.groups(),
@@ -306,7 +306,7 @@ public final class Node implements StartedNode {
             HistorySampler sampler,
             Supplier<String> clocks,
             Supplier<String> backupFailure) {
-        TlsKeys tls = config.tls();
+        TlsKeyFiles tls = config.tls();
         return new NodeHealth(
                 core.groups(),
                 core.cluster(),

@@ -3,7 +3,7 @@ package io.mainstay.server.node;
 import com.sun.management.ThreadMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 
-import io.mainstay.head.base.ProcessFacts;
+import io.mainstay.head.base.ProcessStats;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.platform.real.LinuxProcess;
@@ -26,7 +26,7 @@ final class ProcessProbe {
         this.memory = memory;
     }
 
-    ProcessFacts now() {
+    ProcessStats now() {
         long openFiles = -1;
         long maxFiles = -1;
         var system = ManagementFactory.getOperatingSystemMXBean();
@@ -44,7 +44,7 @@ final class ProcessProbe {
                         .sum();
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         JournalStats written = journal.stats();
-        return new ProcessFacts(
+        return new ProcessStats(
                 openFiles,
                 maxFiles,
                 ManagementFactory.getThreadMXBean().getThreadCount(),
@@ -55,7 +55,7 @@ final class ProcessProbe {
                 written.end(),
                 written.syncs(),
                 written.syncNanos(),
-                new ProcessFacts.Memory(
+                new ProcessStats.Memory(
                         heap.getUsed(),
                         heap.getCommitted(),
                         ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage().getUsed(),

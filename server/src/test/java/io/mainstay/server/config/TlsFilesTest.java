@@ -2,7 +2,7 @@ package io.mainstay.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsKeyFiles;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,7 +65,7 @@ class TlsFilesTest {
     }
 
     private static String objection(Path certificate, Path key) {
-        return TlsFiles.objection(new TlsKeys(certificate, key)).orElse("");
+        return TlsFiles.objection(new TlsKeyFiles(certificate, key)).orElse("");
     }
 
     @Test
@@ -75,9 +75,9 @@ class TlsFilesTest {
                 java.security.KeyStore.getInstance(
                         folder.resolve("store.p12").toFile(), "changeit".toCharArray());
         var own = (java.security.cert.X509Certificate) keys.getCertificate("node");
-        assertThat(TlsFiles.end(new TlsKeys(certificate, key)))
+        assertThat(TlsFiles.end(new TlsKeyFiles(certificate, key)))
                 .contains(own.getNotAfter().toInstant());
-        assertThat(TlsFiles.end(new TlsKeys(key, key))).isEmpty();
+        assertThat(TlsFiles.end(new TlsKeyFiles(key, key))).isEmpty();
     }
 
     @Test

@@ -5,7 +5,7 @@ import io.mainstay.access.api.UserTags;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Principal;
+import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyView;
@@ -24,27 +24,27 @@ final class AmqpAuthorizer {
 
     private final Topology topology;
     private final Authenticator users;
-    private final Principal loginUser;
+    private final ClientPrincipal loginUser;
     private final String vhost;
 
     /// Of the users that are looked at below.
     private long revision = -1;
 
     /// Who the user is now, `null`: removed.
-    private @Nullable Principal user;
+    private @Nullable ClientPrincipal user;
 
     /// Whether there are no users.
     private boolean authDisabled;
 
     /// @param entered who opened the connection
-    AmqpAuthorizer(Topology topology, Authenticator users, Principal loginUser, String vhost) {
+    AmqpAuthorizer(Topology topology, Authenticator users, ClientPrincipal loginUser, String vhost) {
         this.topology = topology;
         this.users = users;
         this.loginUser = loginUser;
         this.vhost = vhost;
     }
 
-    private @Nullable Principal currentUser() {
+    private @Nullable ClientPrincipal currentUser() {
         long current = users.revision();
         if (current != revision) {
             revision = current;
@@ -60,7 +60,7 @@ final class AmqpAuthorizer {
 
     /// Whether the user may publish in the name of others.
     boolean canImpersonate() {
-        Principal current = currentUser();
+        ClientPrincipal current = currentUser();
         return current != null && current.tags().contains(UserTags.IMPERSONATOR);
     }
 
@@ -111,7 +111,7 @@ final class AmqpAuthorizer {
     }
 
     private boolean hasFullAccess(TopologyView view) {
-        Principal current = currentUser();
+        ClientPrincipal current = currentUser();
         return current != null
                 && (authDisabled
                         || (current.role() == Role.ADMIN

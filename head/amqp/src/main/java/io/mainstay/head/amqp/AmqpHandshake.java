@@ -5,7 +5,7 @@ import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
-import io.mainstay.head.base.Principal;
+import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
@@ -54,7 +54,7 @@ final class AmqpHandshake {
     private @Nullable AmqpLogin login;
     private String mechanism = "";
     private FieldTable clientProperties = FieldTable.EMPTY;
-    private Principal user = Principal.ANONYMOUS;
+    private ClientPrincipal user = ClientPrincipal.ANONYMOUS;
     private Tuning tuning = new Tuning(0, 0, 0);
 
     /// What was agreed on.
@@ -169,7 +169,7 @@ final class AmqpHandshake {
             return;
         }
         switch (outcome) {
-            case AmqpLogin.Outcome.Granted(Principal granted) -> {
+            case AmqpLogin.Outcome.Granted(ClientPrincipal granted) -> {
                 user = granted;
                 step = Step.TUNE_OK;
                 connection

@@ -5,7 +5,7 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
@@ -73,7 +73,7 @@ public final class AmqpHead implements Head {
                         platform.clock(),
                         alarm,
                         replies,
-                        server::count,
+                        server::connectionCount,
                         new NodeUnackedLimit(AmqpLimits.NODE_MAX_UNACKED),
                         new AmqpConnectionQuotas(config.maxConnections()),
                         new ConnectionCleanupTracker(),
@@ -97,7 +97,7 @@ public final class AmqpHead implements Head {
                 head.close();
             }
         }
-        alarm.addListener(() -> server.each(AmqpConnection::onAlarmChanged));
+        alarm.addListener(() -> server.forEachConnection(AmqpConnection::onAlarmChanged));
         return head;
     }
 
@@ -109,7 +109,7 @@ public final class AmqpHead implements Head {
                 host,
                 tls.port(),
                 new TcpPort.Tls(
-                        new TlsKeys(tls.certificate(), tls.key()),
+                        new TlsKeyFiles(tls.certificate(), tls.key()),
                         clients == null ? null : clients.ca(),
                         clients != null && clients.required()));
     }
@@ -131,7 +131,7 @@ public final class AmqpHead implements Head {
 
     /// Sockets that are open now.
     public int connections() {
-        return server.count();
+        return server.connectionCount();
     }
 
     /// Takes no more connections and tells clients that the node stops. Idempotent; must not be called on an event loop.

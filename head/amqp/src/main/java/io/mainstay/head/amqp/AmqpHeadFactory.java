@@ -12,7 +12,7 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
-import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
@@ -39,7 +39,7 @@ public final class AmqpHeadFactory implements HeadFactory {
     /// The port over TLS belongs to the other one and goes with it.
     @Override
     public boolean isEnabled(SettingValues values) {
-        return PLAIN.isOn(values);
+        return PLAIN.isEnabled(values);
     }
 
     @Override
@@ -135,9 +135,9 @@ public final class AmqpHeadFactory implements HeadFactory {
     }
 
     private static AmqpHeadConfig.@Nullable Tls tlsConfig(HeadContext context) {
-        TlsKeys keys = context.tls();
+        TlsKeyFiles keys = context.tls();
         SettingValues values = context.settings();
-        return keys == null || !TLS.isOn(values)
+        return keys == null || !TLS.isEnabled(values)
                 ? null
                 : new AmqpHeadConfig.Tls(
                         TLS.port(values), keys.certificate(), keys.key(), clientCertificateConfig(values));

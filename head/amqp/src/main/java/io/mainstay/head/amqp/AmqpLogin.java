@@ -1,9 +1,9 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Credentials;
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.base.Verdict;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.AuthResult;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ final class AmqpLogin {
     /// What became of a login.
     sealed interface Outcome {
 
-        record Granted(Principal user) implements Outcome {}
+        record Granted(ClientPrincipal user) implements Outcome {}
 
         /// @param why for the log; a client is never told
         record Rejected(String reason) implements Outcome {}
@@ -53,7 +53,7 @@ final class AmqpLogin {
 
     /// `done` is called once, on any thread, perhaps before return.
     void authenticate(String mechanism, byte[] response, Consumer<Outcome> done) {
-        Credentials credentials = parseCredentials(mechanism, response);
+        AuthCredentials credentials = parseCredentials(mechanism, response);
         if (credentials == null) {
             done.accept(new Outcome.Rejected("no credentials that could be read"));
         } else {
@@ -61,17 +61,17 @@ final class AmqpLogin {
         }
     }
 
-    private @Nullable Credentials parseCredentials(String mechanism, byte[] response) {
+    private @Nullable AuthCredentials parseCredentials(String mechanism, byte[] response) {
         return switch (mechanism) {
             case AmqpSaslParser.PLAIN -> AmqpSaslParser.parsePlain(response);
             case AmqpSaslParser.AMQPLAIN -> AmqpSaslParser.parseAmqplain(response);
             case AmqpSaslParser.EXTERNAL ->
-                    certificateName == null ? null : new Credentials.Certificate(certificateName);
+                    certificateName == null ? null : new AuthCredentials.Certificate(certificateName);
             default -> null;
         };
     }
 
-    void authenticate(Credentials credentials, Consumer<Outcome> done) {
+    void authenticate(AuthCredentials credentials, Consumer<Outcome> done) {
         String name = userName(credentials);
         if (!loopback && (loopbackUsers.contains(name) || !authenticator.isRequired())) {
             done.accept(new Outcome.Rejected(name + " may come from this machine only"));
@@ -79,38 +79,38 @@ final class AmqpLogin {
         }
         if (!authenticator.isRequired()) {
             boolean guest =
-                    credentials instanceof Credentials.Basic(String user, String password)
+                    credentials instanceof AuthCredentials.Basic(String user, String password)
                             && user.equals(GUEST)
                             && password.equals(GUEST);
             done.accept(
                     guest
-                            ? new Outcome.Granted(new Principal(GUEST, Principal.ANONYMOUS.role()))
+                            ? new Outcome.Granted(new ClientPrincipal(GUEST, ClientPrincipal.ANONYMOUS.role()))
                             : new Outcome.Rejected(
                                     "without users only guest with the password guest comes in"));
             return;
         }
-        Verdict cached = authenticator.checkFast(credentials);
-        if (cached instanceof Verdict.Unsure) {
+        AuthResult cached = authenticator.checkFast(credentials);
+        if (cached instanceof AuthResult.NeedsFullCheck) {
             authenticator.check(credentials, verdict -> done.accept(toOutcome(verdict)));
         } else {
             done.accept(toOutcome(cached));
         }
     }
 
-    private static Outcome toOutcome(Verdict verdict) {
+    private static Outcome toOutcome(AuthResult verdict) {
         return switch (verdict) {
-            case Verdict.Granted(Principal principal) -> new Outcome.Granted(principal);
-            case Verdict.Denied _ -> new Outcome.Rejected("wrong name or password");
-            case Verdict.Unsure _, Verdict.Unavailable _ ->
+            case AuthResult.Granted(ClientPrincipal principal) -> new Outcome.Granted(principal);
+            case AuthResult.Denied _ -> new Outcome.Rejected("wrong name or password");
+            case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ ->
                     new Outcome.Rejected("credentials cannot be checked now");
         };
     }
 
-    static String userName(Credentials credentials) {
+    static String userName(AuthCredentials credentials) {
         return switch (credentials) {
-            case Credentials.Basic(String user, String password) -> user;
-            case Credentials.Certificate(String name) -> name;
-            case Credentials.Bearer _ -> "";
+            case AuthCredentials.Basic(String user, String password) -> user;
+            case AuthCredentials.Certificate(String name) -> name;
+            case AuthCredentials.Bearer _ -> "";
         };
     }
 }

@@ -8,7 +8,7 @@ import io.mainstay.head.amqp.wire.MethodDecoder;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.MethodWriter;
 import io.mainstay.head.amqp.wire.ReplyCode;
-import io.mainstay.head.base.Credentials;
+import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
@@ -124,7 +124,7 @@ final class AmqpOpenConnection {
                             .formatted(method.getClass().getSimpleName()));
         }
         login.authenticate(
-                new Credentials.Basic(peer.user(), new String(secret, StandardCharsets.UTF_8)),
+                new AuthCredentials.Basic(peer.user(), new String(secret, StandardCharsets.UTF_8)),
                 outcome -> connection.runOnEventLoop(() -> onSecretChecked(outcome)));
     }
 

@@ -26,7 +26,7 @@ final class AmqpFixture implements AutoCloseable {
     final AmqpHead head;
 
     AmqpFixture(Messaging messaging) throws IOException {
-        this(messaging, Authenticator.open(), PublishAlarm.never(), null);
+        this(messaging, Authenticator.allowAll(), PublishAlarm.never(), null);
     }
 
     AmqpFixture(

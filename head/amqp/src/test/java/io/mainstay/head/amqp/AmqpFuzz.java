@@ -72,7 +72,7 @@ public final class AmqpFuzz {
                                 AmqpHeadConfig.LOOPBACK_USERS,
                                 "fuzz"),
                         new FakeMessaging(),
-                        Authenticator.open(),
+                        Authenticator.allowAll(),
                         PLATFORM.clock(),
                         PublishAlarm.never(),
                         new DirectReplyRouter(),

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.access.api.Role;
 import io.mainstay.head.amqp.AmqpHeadConfig.LoginName;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Credentials;
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.base.Verdict;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.AuthResult;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -32,12 +32,12 @@ class AmqpLoginTest {
                 }
 
                 @Override
-                public Verdict checkFast(Credentials credentials) {
-                    return new Verdict.Granted(new Principal(AmqpLogin.userName(credentials), Role.CLIENT));
+                public AuthResult checkFast(AuthCredentials credentials) {
+                    return new AuthResult.Granted(new ClientPrincipal(AmqpLogin.userName(credentials), Role.CLIENT));
                 }
 
                 @Override
-                public void check(Credentials credentials, Consumer<Verdict> done) {
+                public void check(AuthCredentials credentials, Consumer<AuthResult> done) {
                     done.accept(checkFast(credentials));
                 }
             };
@@ -54,14 +54,14 @@ class AmqpLoginTest {
     private static @Nullable String loggedInUser(
             Authenticator users, boolean loopback, String mechanism, String response) {
         return login(users, loopback, mechanism, response)
-                        instanceof AmqpLogin.Outcome.Granted(Principal user)
+                        instanceof AmqpLogin.Outcome.Granted(ClientPrincipal user)
                 ? user.name()
                 : null;
     }
 
     @Test
     void guestConnectsFromLocalhostOnly() {
-        for (Authenticator users : List.of(ACCEPT_ALL, Authenticator.open())) {
+        for (Authenticator users : List.of(ACCEPT_ALL, Authenticator.allowAll())) {
             assertThat(loggedInUser(users, true, AmqpSaslParser.PLAIN, "\0guest\0guest")).isEqualTo("guest");
             assertThat(loggedInUser(users, false, AmqpSaslParser.PLAIN, "\0guest\0guest")).isNull();
         }
@@ -80,7 +80,7 @@ class AmqpLoginTest {
                                             .isEqualTo(!restricted));
         }
         // Without users nobody comes from elsewhere, whatever is set.
-        new AmqpLogin(Authenticator.open(), Set.of(), false, null)
+        new AmqpLogin(Authenticator.allowAll(), Set.of(), false, null)
                 .authenticate(
                         AmqpSaslParser.PLAIN,
                         "\0guest\0guest".getBytes(StandardCharsets.UTF_8),
@@ -89,7 +89,7 @@ class AmqpLoginTest {
 
     @Test
     void withoutUsersOnlyGuestCanLogIn() {
-        Authenticator none = Authenticator.open();
+        Authenticator none = Authenticator.allowAll();
         assertThat(loggedInUser(none, true, AmqpSaslParser.PLAIN, "\0guest\0wrong")).isNull();
         assertThat(loggedInUser(none, true, AmqpSaslParser.PLAIN, "\0app\0guest")).isNull();
         assertThat(loggedInUser(none, true, AmqpSaslParser.EXTERNAL, "")).isNull();

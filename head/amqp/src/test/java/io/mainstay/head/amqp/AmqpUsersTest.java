@@ -12,9 +12,9 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Credentials;
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.base.Verdict;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.AuthResult;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.PutPermission;
@@ -129,7 +129,7 @@ class AmqpUsersTest {
         try (Connection connection = connect("root", "secret")) {
             Channel channel = connection.createChannel();
             channel.queueDeclare("q", true, false, false, null);
-            users.change(new Principal("root", Role.CLIENT));
+            users.change(new ClientPrincipal("root", Role.CLIENT));
             assertRejected(
                     () -> channel.queueDeclare("r", true, false, false, null),
                     "ACCESS_REFUSED - configure access to queue 'r' in vhost '/' refused for user 'root'");
@@ -154,7 +154,7 @@ class AmqpUsersTest {
                     () -> channel.queueDeclarePassive("q"),
                     "PRECONDITION_FAILED - user_id property set to 'somebody' but authenticated user was 'root'");
             users.change(
-                    new Principal(
+                    new ClientPrincipal(
                             "root",
                             Role.ADMIN,
                             List.of(),
@@ -320,10 +320,10 @@ class AmqpUsersTest {
     private static final class TwoUsers implements Authenticator {
 
         private volatile long revision;
-        private volatile Principal changed;
+        private volatile ClientPrincipal changed;
 
         /// `null`: removed.
-        void change(Principal user) {
+        void change(ClientPrincipal user) {
             changed = user;
             revision++;
         }
@@ -339,31 +339,31 @@ class AmqpUsersTest {
         }
 
         @Override
-        public Principal refresh(Principal entered) {
+        public ClientPrincipal refresh(ClientPrincipal entered) {
             return revision == 0 ? entered : changed;
         }
 
         @Override
-        public Verdict checkFast(Credentials credentials) {
-            return credentials instanceof Credentials.Basic(String user, String password)
+        public AuthResult checkFast(AuthCredentials credentials) {
+            return credentials instanceof AuthCredentials.Basic(String user, String password)
                             && user.equals("root")
-                    ? new Verdict.Unsure()
+                    ? new AuthResult.NeedsFullCheck()
                     : verdict(credentials);
         }
 
         @Override
-        public void check(Credentials credentials, Consumer<Verdict> done) {
+        public void check(AuthCredentials credentials, Consumer<AuthResult> done) {
             Thread.ofVirtual().start(() -> done.accept(verdict(credentials)));
         }
 
-        private static Verdict verdict(Credentials credentials) {
+        private static AuthResult verdict(AuthCredentials credentials) {
             return switch (credentials) {
-                case Credentials.Basic(String user, String password)
+                case AuthCredentials.Basic(String user, String password)
                         when password.equals("secret") ->
-                        new Verdict.Granted(
-                                new Principal(
+                        new AuthResult.Granted(
+                                new ClientPrincipal(
                                         user, user.equals("root") ? Role.ADMIN : Role.SERVICE));
-                default -> new Verdict.Denied();
+                default -> new AuthResult.Denied();
             };
         }
     }

@@ -14,13 +14,13 @@ import java.util.function.Consumer;
 /// first user that ends, on all heads at once and without a restart.
 ///
 /// @param always credentials are needed even without users: for a node that other machines can reach
-public record AccessAuthenticator(AccessControl access, boolean always) implements Authenticator {
+public record AccessAuthenticator(AccessControl access, boolean alwaysRequired) implements Authenticator {
 
-    private static final Verdict EVERYBODY = new Verdict.Granted(Principal.ANONYMOUS);
+    private static final AuthResult GRANTED_ANONYMOUS = new AuthResult.Granted(ClientPrincipal.ANONYMOUS);
 
     @Override
     public boolean isRequired() {
-        return always || access.isAuthRequired();
+        return alwaysRequired || access.isAuthRequired();
     }
 
     @Override
@@ -29,53 +29,53 @@ public record AccessAuthenticator(AccessControl access, boolean always) implemen
     }
 
     @Override
-    public @Nullable Principal refresh(Principal entered) {
+    public @Nullable ClientPrincipal refresh(ClientPrincipal previous) {
         return isRequired()
-                ? access.user(entered.name()).map(AccessAuthenticator::principal).orElse(null)
-                : entered;
+                ? access.user(previous.name()).map(AccessAuthenticator::principal).orElse(null)
+                : previous;
     }
 
     @Override
-    public Verdict checkFast(Credentials credentials) {
+    public AuthResult checkFast(AuthCredentials credentials) {
         if (!isRequired()) {
-            return EVERYBODY;
+            return GRANTED_ANONYMOUS;
         }
         return switch (credentials) {
-            case Credentials.Basic(String user, String password) ->
-                    verdict(access.checkCachedPassword(user, password));
-            case Credentials.Bearer(String token) -> verdict(access.checkToken(token));
-            case Credentials.Certificate(String name) ->
+            case AuthCredentials.Basic(String user, String password) ->
+                    toAuthResult(access.checkCachedPassword(user, password));
+            case AuthCredentials.Bearer(String token) -> toAuthResult(access.checkToken(token));
+            case AuthCredentials.Certificate(String name) ->
                     access.user(name)
                             .map(AccessAuthenticator::granted)
-                            .orElseGet(Verdict.Denied::new);
+                            .orElseGet(AuthResult.Denied::new);
         };
     }
 
     @Override
-    public void check(Credentials credentials, Consumer<Verdict> done) {
+    public void check(AuthCredentials credentials, Consumer<AuthResult> done) {
         switch (credentials) {
-            case Credentials.Basic(String user, String password) ->
-                    access.checkPassword(user, password, found -> done.accept(verdict(found)));
-            case Credentials.Bearer _, Credentials.Certificate _ -> done.accept(checkFast(credentials));
+            case AuthCredentials.Basic(String user, String password) ->
+                    access.checkPassword(user, password, verification -> done.accept(toAuthResult(verification)));
+            case AuthCredentials.Bearer _, AuthCredentials.Certificate _ -> done.accept(checkFast(credentials));
         }
     }
 
-    private static Verdict granted(UserInfo user) {
-        return new Verdict.Granted(principal(user));
+    private static AuthResult granted(UserInfo user) {
+        return new AuthResult.Granted(principal(user));
     }
 
-    private static Principal principal(UserInfo user) {
-        return new Principal(user.name(), user.role(), user.namespaces(), user.tags());
+    private static ClientPrincipal principal(UserInfo user) {
+        return new ClientPrincipal(user.name(), user.role(), user.namespaces(), user.tags());
     }
 
-    private static Verdict verdict(VerificationResult found) {
-        return switch (found) {
-            case VerificationResult.Granted(var who) ->
-                    new Verdict.Granted(
-                            new Principal(who.user(), who.role(), who.namespaces(), who.tags()));
-            case VerificationResult.Denied denied -> new Verdict.Denied();
-            case VerificationResult.NotCached unsure -> new Verdict.Unsure();
-            case VerificationResult.Unavailable unavailable -> new Verdict.Unavailable();
+    private static AuthResult toAuthResult(VerificationResult verification) {
+        return switch (verification) {
+            case VerificationResult.Granted(var verified) ->
+                    new AuthResult.Granted(
+                            new ClientPrincipal(verified.user(), verified.role(), verified.namespaces(), verified.tags()));
+            case VerificationResult.Denied denied -> new AuthResult.Denied();
+            case VerificationResult.NotCached unsure -> new AuthResult.NeedsFullCheck();
+            case VerificationResult.Unavailable unavailable -> new AuthResult.Unavailable();
         };
     }
 }

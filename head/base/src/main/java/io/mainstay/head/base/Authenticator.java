@@ -17,19 +17,19 @@ public interface Authenticator {
 
     /// Who somebody is now that came in before and stayed, with what they may do now; `null` if they would no longer come in. Cheap, for event loops: it need
     /// be asked only when [#revision] has grown.
-    default @Nullable Principal refresh(Principal entered) {
-        return entered;
+    default @Nullable ClientPrincipal refresh(ClientPrincipal previous) {
+        return previous;
     }
 
     /// The answer that is known without work: called on the event loop, once for each request, and must not block.
     /// [Verdict.Unsure] if a password must be hashed first.
-    Verdict checkFast(Credentials credentials);
+    AuthResult checkFast(AuthCredentials credentials);
 
     /// The answer that may take its time (a memory-hard hash). Returns at once; `done` is called once, on any thread.
-    void check(Credentials credentials, Consumer<Verdict> done);
+    void check(AuthCredentials credentials, Consumer<AuthResult> done);
 
     /// Lets everybody in: for a node on loopback without users, and for tests.
-    static Authenticator open() {
-        return new OpenAuthenticator();
+    static Authenticator allowAll() {
+        return new AllowAllAuthenticator();
     }
 }

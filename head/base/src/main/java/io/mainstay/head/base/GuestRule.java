@@ -13,7 +13,7 @@ public final class GuestRule {
     private GuestRule() {}
 
     /// @param remote who sent the request; `null` or no address of IP: not over a network
-    public static boolean passes(String user, @Nullable SocketAddress remote) {
+    public static boolean isAllowed(String user, @Nullable SocketAddress remote) {
         return !user.equals(AccessLimits.GUEST)
                 || !(remote instanceof InetSocketAddress address)
                 || (address.getAddress() != null && address.getAddress().isLoopbackAddress());

@@ -28,13 +28,13 @@ public record HeadContext(
         NodeIdentity node,
         String host,
         boolean loopback,
-        @Nullable TlsKeys tls,
+        @Nullable TlsKeyFiles tls,
         Platform platform,
         Authenticator authenticator,
         NodeServices services,
         Supplier<List<Endpoint>> endpoints,
         MetricRegistry meters,
-        Consumer<AutoCloseable> parts) {
+        Consumer<AutoCloseable> resources) {
 
     /// @param id `node.id`
     /// @param cluster id of the cluster

@@ -29,7 +29,7 @@ public interface HeadFactory {
 
     /// Whether it is started. By default: if one of its ports is on.
     default boolean isEnabled(SettingValues values) {
-        return ports().stream().anyMatch(port -> port.isOn(values));
+        return ports().stream().anyMatch(port -> port.isEnabled(values));
     }
 
     /// Whether the node starts without this head where another program has its port, as long as nobody has set one of the port's keys: it came with a later release, and
@@ -39,7 +39,7 @@ public interface HeadFactory {
     }
 
     /// Whether that holds for these values.
-    default boolean yields(SettingValues values) {
+    default boolean toleratesPortConflict(SettingValues values) {
         return toleratesPortConflict()
                 && ports().stream()
                         .noneMatch(

@@ -12,21 +12,21 @@ import java.util.List;
 /// @param usualPort where the protocol's clients look
 /// @param speaks what it is for, a few words for the reference page
 /// @param tlsOnly whether there is nothing to listen for without a certificate
-public record HeadPort(String id, int usualPort, String speaks, boolean tlsOnly) {
+public record HeadPort(String id, int defaultPort, String description, boolean tlsOnly) {
 
-    public HeadPort(String id, int usualPort, String speaks) {
-        this(id, usualPort, speaks, false);
+    public HeadPort(String id, int defaultPort, String description) {
+        this(id, defaultPort, description, false);
     }
 
     public List<Setting> settings() {
         return List.of(
                 Setting.number(
                         id + ".port",
-                        Integer.toString(usualPort),
+                        Integer.toString(defaultPort),
                         "",
                         0,
                         65_535,
-                        "Port of the head %s (%s); 0 is a free one.".formatted(id, speaks)),
+                        "Port of the head %s (%s); 0 is a free one.".formatted(id, description)),
                 Setting.of(
                         Type.SWITCH,
                         id + ".enabled",
@@ -40,7 +40,7 @@ public record HeadPort(String id, int usualPort, String speaks, boolean tlsOnly)
     }
 
     /// Whether it is turned on, and there is a certificate if it needs one.
-    public boolean isOn(SettingValues values) {
+    public boolean isEnabled(SettingValues values) {
         return values.isOn(id + ".enabled")
                 && (!tlsOnly || values.path("tls.certificate").isPresent());
     }

@@ -13,5 +13,5 @@ public interface NodeBackup {
     ///
     /// @param to may block, and fails if nobody takes the backup any more; never closed here
     /// @param ended told `null`, or a failure whose message is a sentence for people; then what was written is no backup
-    void write(OutputStream to, Consumer<@Nullable IOException> ended);
+    void write(OutputStream out, Consumer<@Nullable IOException> done);
 }

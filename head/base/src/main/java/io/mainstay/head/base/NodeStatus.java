@@ -19,7 +19,7 @@ public interface NodeStatus {
     Map<String, Object> history(long lastMs, long stepMs);
 
     /// Whether clients are served: all raft groups have a leader and the journal takes writes.
-    boolean ready();
+    boolean isReady();
 
     /// All metrics in Prometheus' text format.
     String metrics();
@@ -35,10 +35,10 @@ public interface NodeStatus {
     record PeerAlarm(String node, boolean memoryLow, boolean diskLow) {}
 
     /// What the machine tells of the process.
-    ProcessFacts process();
+    ProcessStats process();
 
     /// When the certificate expires that clients are shown; `null` without TLS.
-    @Nullable Instant certificateEnd();
+    @Nullable Instant certificateExpiry();
 
     /// @param memoryUsedBytes what is needed of heap and buffers, garbage not among it
     /// @param memoryLimitBytes above it publishers are blocked

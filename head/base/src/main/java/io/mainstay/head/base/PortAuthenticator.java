@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /// @param closed whether credentials are needed now
 /// @param looks whether credentials are looked at that come without need: true where a caller may do more as somebody, false for
 ///     stock clients, which send theirs wherever they go
-public record PortAuthenticator(Authenticator users, BooleanSupplier closed, boolean looks)
+public record PortAuthenticator(Authenticator delegate, BooleanSupplier authRequired, boolean checksOptionalCredentials)
         implements Authenticator {
 
     /// For a port that users of messaging leave open, see [io.mainstay.access.api.Ports].
@@ -28,28 +28,28 @@ public record PortAuthenticator(Authenticator users, BooleanSupplier closed, boo
 
     @Override
     public boolean isRequired() {
-        return closed.getAsBoolean();
+        return authRequired.getAsBoolean();
     }
 
     @Override
     public long revision() {
-        return users.revision();
+        return delegate.revision();
     }
 
     @Override
-    public @Nullable Principal refresh(Principal entered) {
-        return isRequired() || (looks && !entered.name().isEmpty()) ? users.refresh(entered) : entered;
+    public @Nullable ClientPrincipal refresh(ClientPrincipal previous) {
+        return isRequired() || (checksOptionalCredentials && !previous.name().isEmpty()) ? delegate.refresh(previous) : previous;
     }
 
     @Override
-    public Verdict checkFast(Credentials credentials) {
-        return isRequired() || looks
-                ? users.checkFast(credentials)
-                : new Verdict.Granted(Principal.ANONYMOUS);
+    public AuthResult checkFast(AuthCredentials credentials) {
+        return isRequired() || checksOptionalCredentials
+                ? delegate.checkFast(credentials)
+                : new AuthResult.Granted(ClientPrincipal.ANONYMOUS);
     }
 
     @Override
-    public void check(Credentials credentials, Consumer<Verdict> done) {
-        users.check(credentials, done);
+    public void check(AuthCredentials credentials, Consumer<AuthResult> done) {
+        delegate.check(credentials, done);
     }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 public final class PortUnavailableException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private static final Map<Integer, String> USUAL_OWNERS =
+    private static final Map<Integer, String> WELL_KNOWN_OWNERS =
             Map.of(
                     8761, "a Eureka server",
                     8700, "another Mainstay node",
@@ -27,22 +27,22 @@ public final class PortUnavailableException extends IOException {
     /// @param host address that it should listen on
     /// @param port 0 if any free one would have done
     public static PortUnavailableException of(String head, String host, int port, Throwable cause) {
-        String where = host + ":" + port;
-        if (!taken(cause)) {
+        String address = host + ":" + port;
+        if (!isAddressInUse(cause)) {
             return new PortUnavailableException(
                     "The head %s cannot listen on %s: %s."
-                            .formatted(head, where, cause.getMessage()),
+                            .formatted(head, address, cause.getMessage()),
                     cause);
         }
-        String owner = USUAL_OWNERS.getOrDefault(port, "another process");
+        String owner = WELL_KNOWN_OWNERS.getOrDefault(port, "another process");
         return new PortUnavailableException(
                 "The head %s cannot listen on %s: the port is taken (%s usually has it). Stop that process, or set %s.port to another port (0: a free one)."
-                        .formatted(head, where, owner, head),
+                        .formatted(head, address, owner, head),
                 cause);
     }
 
     /// The native transport has its own class for what the JDK calls a BindException.
-    private static boolean taken(Throwable cause) {
+    private static boolean isAddressInUse(Throwable cause) {
         return cause instanceof BindException
                 || (cause instanceof IOException
                         && String.valueOf(cause.getMessage()).contains("already in use"));

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 /// Over a real `meta` group.
 class AccessAuthenticatorTest {
 
-    private static final Credentials ROOT = new Credentials.Basic("root", "root password");
-    private static final Verdict ADMIN = new Verdict.Granted(new Principal("root", Role.ADMIN));
+    private static final AuthCredentials ROOT = new AuthCredentials.Basic("root", "root password");
+    private static final AuthResult ADMIN = new AuthResult.Granted(new ClientPrincipal("root", Role.ADMIN));
 
     @TempDir Path directory;
 
@@ -61,42 +61,42 @@ class AccessAuthenticatorTest {
         journal.close();
     }
 
-    private static <T> T ask(Consumer<Consumer<T>> call) throws Exception {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        call.accept(answer::complete);
-        return answer.get(60, TimeUnit.SECONDS);
+    private static <T> T await(Consumer<Consumer<T>> call) throws Exception {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        call.accept(response::complete);
+        return response.get(60, TimeUnit.SECONDS);
     }
 
     @Test
-    void withoutUsersEverybodyIsLetInWhereOnlyThisMachineCanReachTheNode() {
+    void loopbackNodeWithoutUsersAcceptsAllClients() {
         assertThat(authenticator.isRequired()).isFalse();
-        assertThat(authenticator.checkFast(ROOT)).isEqualTo(new Verdict.Granted(Principal.ANONYMOUS));
+        assertThat(authenticator.checkFast(ROOT)).isEqualTo(new AuthResult.Granted(ClientPrincipal.ANONYMOUS));
         AccessAuthenticator always = new AccessAuthenticator(access, true);
         assertThat(always.isRequired()).isTrue();
-        assertThat(always.checkFast(new Credentials.Bearer("x"))).isEqualTo(new Verdict.Denied());
+        assertThat(always.checkFast(new AuthCredentials.Bearer("x"))).isEqualTo(new AuthResult.Denied());
     }
 
     @Test
-    void aPasswordIsUnsureUntilItWasCheckedAndATokenNever() throws Exception {
-        AccessAuthenticatorTest.<AccessOutcome>ask(
+    void passwordNeedsAFullCheckFirstAndTokenNeverDoes() throws Exception {
+        AccessAuthenticatorTest.<AccessOutcome>await(
                 done -> access.putUser("root", Role.ADMIN, "root password", done));
         assertThat(authenticator.isRequired()).isTrue();
-        assertThat(authenticator.checkFast(ROOT)).isEqualTo(new Verdict.Unsure());
-        assertThat(AccessAuthenticatorTest.<Verdict>ask(done -> authenticator.check(ROOT, done)))
+        assertThat(authenticator.checkFast(ROOT)).isEqualTo(new AuthResult.NeedsFullCheck());
+        assertThat(AccessAuthenticatorTest.<AuthResult>await(done -> authenticator.check(ROOT, done)))
                 .isEqualTo(ADMIN);
         assertThat(authenticator.checkFast(ROOT)).isEqualTo(ADMIN);
         assertThat(
-                        AccessAuthenticatorTest.<Verdict>ask(
+                        AccessAuthenticatorTest.<AuthResult>await(
                                 done ->
                                         authenticator.check(
-                                                new Credentials.Basic("root", "wrong"), done)))
-                .isEqualTo(new Verdict.Denied());
+                                                new AuthCredentials.Basic("root", "wrong"), done)))
+                .isEqualTo(new AuthResult.Denied());
 
         String token = access.newToken();
-        AccessAuthenticatorTest.<AccessOutcome>ask(
+        AccessAuthenticatorTest.<AccessOutcome>await(
                 done -> access.putToken("root", "ci", token, done));
-        assertThat(authenticator.checkFast(new Credentials.Bearer(token))).isEqualTo(ADMIN);
-        assertThat(authenticator.checkFast(new Credentials.Bearer("x")))
-                .isEqualTo(new Verdict.Denied());
+        assertThat(authenticator.checkFast(new AuthCredentials.Bearer(token))).isEqualTo(ADMIN);
+        assertThat(authenticator.checkFast(new AuthCredentials.Bearer("x")))
+                .isEqualTo(new AuthResult.Denied());
     }
 }

@@ -16,13 +16,13 @@ class GuestRuleTest {
     }
 
     @Test
-    void guestComesFromThisMachineOnlyAndOthersFromAnywhere() throws Exception {
+    void onlyGuestIsRestrictedToLoopback() throws Exception {
         for (String near : new String[] {"127.0.0.1", "127.8.8.8", "::1"}) {
-            assertThat(GuestRule.passes("guest", at(near))).isTrue();
+            assertThat(GuestRule.isAllowed("guest", at(near))).isTrue();
         }
         for (String far : new String[] {"10.0.0.1", "192.168.1.2", "2001:db8::1"}) {
-            assertThat(GuestRule.passes("guest", at(far))).isFalse();
-            assertThat(GuestRule.passes("ann", at(far))).isTrue();
+            assertThat(GuestRule.isAllowed("guest", at(far))).isFalse();
+            assertThat(GuestRule.isAllowed("ann", at(far))).isTrue();
         }
     }
 }

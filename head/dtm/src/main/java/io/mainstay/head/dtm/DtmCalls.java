@@ -148,7 +148,7 @@ final class DtmCalls {
                             new OperatorRequest(
                                     action,
                                     "",
-                                    request.principal().shown(),
+                                    request.principal().displayName(),
                                     fields.string("rollback_reason"));
                     transactions.operate(
                             fields.string("gid"),

@@ -1,6 +1,6 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.head.base.Principal;
+import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.transactions.api.TransactionOutcome;
 
 import java.util.Map;
@@ -12,7 +12,7 @@ interface DtmExchange {
     /// dtm's word for how it went, for clients that do not look at the status.
     String RESULT = "dtm_result";
 
-    Principal principal();
+    ClientPrincipal principal();
 
     /// How branches are called whose addresses do not say it.
     BranchProtocol protocol();

@@ -1,6 +1,6 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.head.web.JsonAnswers;
+import io.mainstay.head.web.JsonResponses;
 import io.vertx.core.buffer.Buffer;
 
 import java.nio.charset.StandardCharsets;
@@ -71,7 +71,7 @@ final class DtmGrpcConverter {
     }
 
     private static byte[] bytes(Map<String, Object> json) {
-        return JsonAnswers.text(json).getBytes(StandardCharsets.UTF_8);
+        return JsonResponses.toJson(json).getBytes(StandardCharsets.UTF_8);
     }
 
     /// `DtmGidReply`.

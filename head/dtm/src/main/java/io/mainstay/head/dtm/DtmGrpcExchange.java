@@ -1,6 +1,6 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.head.base.Principal;
+import io.mainstay.head.base.ClientPrincipal;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -16,7 +16,7 @@ import java.util.function.Function;
 ///
 /// @param reply the message for an answer
 record DtmGrpcExchange(
-        HttpServerRequest request, Principal principal, Function<Map<String, Object>, Buffer> encoder)
+        HttpServerRequest request, ClientPrincipal principal, Function<Map<String, Object>, Buffer> encoder)
         implements DtmExchange {
 
     static final int INVALID_ARGUMENT = 3;

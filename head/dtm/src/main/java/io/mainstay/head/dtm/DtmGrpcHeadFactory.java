@@ -6,7 +6,7 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
@@ -63,7 +63,7 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
                                 new Http2Settings()
                                         .setMaxConcurrentStreams(CALLS_PER_CONNECTION)
                                         .setMaxHeaderListSize(HEADER_BYTES));
-        TlsKeys tls = context.tls();
+        TlsKeyFiles tls = context.tls();
         if (tls != null) {
             options.setSsl(true)
                     .setUseAlpn(true)

@@ -1,10 +1,10 @@
 package io.mainstay.head.dtm;
 
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.web.Answers;
-import io.mainstay.head.web.AuthGate;
-import io.mainstay.head.web.Bodies;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.web.HttpResponses;
+import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.registry.api.InstanceKey;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
@@ -34,7 +34,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
             Function<Map<String, Object>, Buffer> encoder) {}
 
     private final Map<String, Method> methods;
-    private final AuthGate gate;
+    private final HttpAuthGate gate;
     private final int maxBytes;
 
     DtmGrpcRouter(DtmTransactionHandler handler, MessageTopicCalls topics, Authenticator authenticator, int maxBytes) {
@@ -71,7 +71,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
                                 DtmGrpcConverter::topic,
                                 _ -> Buffer.buffer()));
         this.gate =
-                new AuthGate(
+                new HttpAuthGate(
                         authenticator,
                         (request, status, message) ->
                                 DtmGrpcExchange.sendError(
@@ -90,7 +90,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
     @Override
     public void handle(HttpServerRequest request) {
         if (request.version() != HttpVersion.HTTP_2) {
-            Answers.refuse(request, 505, "This port speaks gRPC, over HTTP/2 only.");
+            HttpResponses.reject(request, 505, "This port speaks gRPC, over HTTP/2 only.");
             return;
         }
         String path = String.valueOf(request.path());
@@ -99,21 +99,21 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
         if (method == null) {
             DtmGrpcExchange.sendError(request, DtmGrpcExchange.UNIMPLEMENTED, "there is no method " + path);
         } else {
-            gate.enter(request, principal -> dispatch(request, method, principal));
+            gate.authenticate(request, principal -> dispatch(request, method, principal));
         }
     }
 
-    private void dispatch(HttpServerRequest request, Method method, Principal principal) {
+    private void dispatch(HttpServerRequest request, Method method, ClientPrincipal principal) {
         if (!method.permission().isGrantedTo(principal.role())
-                || !principal.reaches(InstanceKey.DEFAULT_NAMESPACE)) {
+                || !principal.canAccess(InstanceKey.DEFAULT_NAMESPACE)) {
             DtmGrpcExchange.sendError(
                     request,
                     DtmGrpcExchange.PERMISSION_DENIED,
-                    "the user %s may not call %s".formatted(principal.shown(), request.path()));
+                    "the user %s may not call %s".formatted(principal.displayName(), request.path()));
             return;
         }
         DtmGrpcExchange exchange = new DtmGrpcExchange(request, principal, method.encoder());
-        Bodies.read(
+        RequestBodyReader.read(
                 request,
                 maxBytes,
                 body -> {

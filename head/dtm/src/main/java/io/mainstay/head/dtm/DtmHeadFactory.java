@@ -7,7 +7,7 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.NodeStatus;
-import io.mainstay.head.web.ConnectRule;
+import io.mainstay.head.web.OutboundConnectPolicy;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.HalfMessageStore;
@@ -51,10 +51,10 @@ public final class DtmHeadFactory implements HeadFactory {
         HttpBranchCaller branches =
                 new HttpBranchCaller(
                         vertx,
-                        ConnectRule.of(context, TARGETS),
+                        OutboundConnectPolicy.of(context, TARGETS),
                         new BranchLoadBalancer(context.services().get(ServiceRegistry.class)),
                         new CachingHostResolver(vertx, context.platform().clock()));
-        context.parts().accept(branches);
+        context.resources().accept(branches);
         BranchCaller http = stopOnShutdown(context, branches);
         GlobalTransactionCoordinator transactions = context.services().get(GlobalTransactionCoordinator.class);
         for (String scheme :
@@ -69,7 +69,7 @@ public final class DtmHeadFactory implements HeadFactory {
             transactions.registerCaller(scheme, http);
         }
         QueueBranchCaller queues = new QueueBranchCaller(vertx, context.services().get(Messaging.class));
-        context.parts().accept(queues);
+        context.resources().accept(queues);
         BranchCaller messages = stopOnShutdown(context, queues);
         transactions.registerCaller(QueueAddress.SCHEME, messages);
         transactions.registerCaller(QueueAddress.MESSAGE_SCHEME, messages);
@@ -79,7 +79,7 @@ public final class DtmHeadFactory implements HeadFactory {
     /// Parts are closed in reverse order, so the result is closed before `caller`.
     private static BranchCaller stopOnShutdown(HeadContext context, BranchCaller caller) {
         StoppableBranchCaller stoppable = new StoppableBranchCaller(caller);
-        context.parts().accept(stoppable);
+        context.resources().accept(stoppable);
         return stoppable;
     }
 

@@ -1,8 +1,8 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.web.Bodies;
-import io.mainstay.head.web.JsonAnswers;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.web.RequestBodyReader;
+import io.mainstay.head.web.JsonResponses;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /// A call that was found and is allowed. On the connection's event loop only.
-record DtmHttpExchange(HttpServerRequest http, Principal principal, int maxBytes) implements DtmExchange {
+record DtmHttpExchange(HttpServerRequest http, ClientPrincipal principal, int maxBytes) implements DtmExchange {
 
     interface BodyCall {
         void run(byte[] body) throws InvalidDtmRequestException;
     }
 
     void body(BodyCall call) {
-        Bodies.read(
+        RequestBodyReader.read(
                 http,
                 maxBytes,
                 bytes -> {
@@ -69,7 +69,7 @@ record DtmHttpExchange(HttpServerRequest http, Principal principal, int maxBytes
 
     @Override
     public void respond(Map<String, Object> value) {
-        JsonAnswers.answer(http, 200, value);
+        JsonResponses.send(http, 200, value);
     }
 
     @Override
@@ -89,6 +89,6 @@ record DtmHttpExchange(HttpServerRequest http, Principal principal, int maxBytes
             // to it, and it would take all of them again.
             fields.put("transaction", message);
         }
-        JsonAnswers.answer(http, status, fields);
+        JsonResponses.send(http, status, fields);
     }
 }

@@ -98,7 +98,7 @@ final class DtmQueryCalls {
                         each -> each.isStalled() && each.dueMs() > afterMs,
                         Position.START,
                         limit + 1);
-        OperatorRequest retry = new OperatorRequest(OperatorAction.RETRY, "", request.principal().shown(), "");
+        OperatorRequest retry = new OperatorRequest(OperatorAction.RETRY, "", request.principal().displayName(), "");
         int count = Math.min(limit, stalled.size());
         for (GlobalTransaction each : stalled.subList(0, count)) {
             transactions.operate(each.gid(), retry, _ -> {});

@@ -1,12 +1,12 @@
 package io.mainstay.head.dtm;
 
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.web.AuthGate;
-import io.mainstay.head.web.HostCheck;
-import io.mainstay.head.web.PathParts;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.web.HostHeaderCheck;
+import io.mainstay.head.web.PathSegments;
 import io.mainstay.head.web.RouteTable;
-import io.mainstay.head.web.RouteTable.Found;
+import io.mainstay.head.web.RouteTable.Match;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.registry.api.InstanceKey;
 import io.vertx.core.Handler;
@@ -19,8 +19,8 @@ import java.util.List;
 final class DtmRouter implements Handler<HttpServerRequest> {
 
     private final RouteTable<DtmRoute> routes;
-    private final AuthGate gate;
-    private final HostCheck hosts;
+    private final HttpAuthGate gate;
+    private final HostHeaderCheck hosts;
     private final WebServerConfig web;
 
     DtmRouter(
@@ -29,14 +29,14 @@ final class DtmRouter implements Handler<HttpServerRequest> {
             boolean loopback,
             WebServerConfig web) {
         this.routes = new RouteTable<>(routes);
-        this.gate = new AuthGate(authenticator, DtmRouter::challenge);
-        this.hosts = HostCheck.of(web.host(), loopback);
+        this.gate = new HttpAuthGate(authenticator, DtmRouter::challenge);
+        this.hosts = HostHeaderCheck.of(web.host(), loopback);
         this.web = web;
     }
 
     private static void challenge(HttpServerRequest request, int status, String message) {
         if (status == 401) {
-            request.response().putHeader("WWW-Authenticate", AuthGate.challenge("dtm"));
+            request.response().putHeader("WWW-Authenticate", HttpAuthGate.challenge("dtm"));
         }
         DtmHttpExchange.result(request, status, "", message);
     }
@@ -44,43 +44,43 @@ final class DtmRouter implements Handler<HttpServerRequest> {
     @Override
     public void handle(HttpServerRequest request) {
         String path = request.path();
-        List<String> parts = PathParts.of(path == null ? "" : path);
-        Found<DtmRoute> found = routes.find(request.method(), parts);
-        if (!hosts.passes(request)) {
+        List<String> parts = PathSegments.of(path == null ? "" : path);
+        Match<DtmRoute> found = routes.find(request.method(), parts);
+        if (!hosts.isAllowed(request)) {
             DtmHttpExchange.result(
                     request,
                     403,
                     "",
                     "this node listens on loopback and is not called what the header Host says; allowed: "
-                            + hosts.allowed());
+                            + hosts.describeAllowedHosts());
         } else if (request.headers().contains("Origin")) {
             // Clients are services; some calls change something by GET.
             DtmHttpExchange.result(request, 403, "", "a web page may not call this port");
         } else if (found == null) {
             respondNoRoute(request, parts);
         } else if (found.route().permission() == DtmRoute.Permission.NONE) {
-            dispatch(request, found.route(), Principal.ANONYMOUS);
+            dispatch(request, found.route(), ClientPrincipal.ANONYMOUS);
         } else {
-            gate.enter(request, principal -> authorize(request, found.route(), principal));
+            gate.authenticate(request, principal -> authorize(request, found.route(), principal));
         }
     }
 
-    private void authorize(HttpServerRequest request, DtmRoute route, Principal principal) {
+    private void authorize(HttpServerRequest request, DtmRoute route, ClientPrincipal principal) {
         if (!route.permission().isGrantedTo(principal.role())) {
             DtmHttpExchange.result(
                     request,
                     403,
                     "",
                     "the user %s is a %s and may not call %s"
-                            .formatted(principal.shown(), principal.role(), route.path()));
-        } else if (!principal.reaches(InstanceKey.DEFAULT_NAMESPACE)) {
+                            .formatted(principal.displayName(), principal.role(), route.path()));
+        } else if (!principal.canAccess(InstanceKey.DEFAULT_NAMESPACE)) {
             DtmHttpExchange.result(
                     request,
                     403,
                     "",
                     "the user %s is bound to %s, and transactions are in the namespace %s"
                             .formatted(
-                                    principal.shown(),
+                                    principal.displayName(),
                                     principal.namespaces(),
                                     InstanceKey.DEFAULT_NAMESPACE));
         } else {
@@ -88,7 +88,7 @@ final class DtmRouter implements Handler<HttpServerRequest> {
         }
     }
 
-    private void dispatch(HttpServerRequest http, DtmRoute route, Principal principal) {
+    private void dispatch(HttpServerRequest http, DtmRoute route, ClientPrincipal principal) {
         http.routed(route.path());
         DtmHttpExchange request = new DtmHttpExchange(http, principal, web.limits().bodyBytes());
         try {
@@ -99,7 +99,7 @@ final class DtmRouter implements Handler<HttpServerRequest> {
     }
 
     private void respondNoRoute(HttpServerRequest request, List<String> parts) {
-        String methods = routes.methods(parts);
+        String methods = routes.allowedMethods(parts);
         if (methods.isEmpty()) {
             DtmHttpExchange.result(request, 404, "", "there is no " + request.path());
         } else {

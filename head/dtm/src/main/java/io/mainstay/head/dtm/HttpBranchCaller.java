@@ -1,6 +1,6 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.head.web.ConnectRule;
+import io.mainstay.head.web.OutboundConnectPolicy;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.CallResult;
@@ -44,7 +44,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
     private static final int IDLE_SECONDS = 4;
 
     private final Vertx vertx;
-    private final ConnectRule rule;
+    private final OutboundConnectPolicy rule;
     private final BranchLoadBalancer balancer;
     private final CachingHostResolver resolver;
     private final BranchUriCache uriCache = new BranchUriCache();
@@ -53,7 +53,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
     /// Speaks HTTP/2 without TLS.
     private final HttpClientAgent grpc;
 
-    HttpBranchCaller(Vertx vertx, ConnectRule rule, BranchLoadBalancer balancer, CachingHostResolver resolver) {
+    HttpBranchCaller(Vertx vertx, OutboundConnectPolicy rule, BranchLoadBalancer balancer, CachingHostResolver resolver) {
         this.vertx = vertx;
         this.rule = rule;
         this.balancer = balancer;
@@ -139,7 +139,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
 
     private void call(
             BranchCall call, URI uri, UriAuthority authority, InetAddress address, Consumer<CallResult> done) {
-        Optional<String> problem = rule.objection(authority.host(), address, authority.port());
+        Optional<String> problem = rule.rejectionReason(authority.host(), address, authority.port());
         if (problem.isPresent()) {
             done.accept(CallResult.unknown(problem.get()));
             return;

@@ -1,6 +1,6 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.head.web.JsonAnswers;
+import io.mainstay.head.web.JsonResponses;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
@@ -39,7 +39,7 @@ final class JsonRpcBranchCodec implements BranchCodec {
         body.put("id", "%s-%s-%d".formatted(call.gid(), call.branch(), call.attempt()));
         body.put("method", method(uri));
         body.put("params", params);
-        return Buffer.buffer(JsonAnswers.text(body));
+        return Buffer.buffer(JsonResponses.toJson(body));
     }
 
     private static String method(URI uri) {

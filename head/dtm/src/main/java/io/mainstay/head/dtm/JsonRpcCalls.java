@@ -2,7 +2,7 @@ package io.mainstay.head.dtm;
 
 import static io.vertx.core.http.HttpMethod.POST;
 
-import io.mainstay.head.base.Principal;
+import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.dtm.DtmRoute.Permission;
 
 import org.jspecify.annotations.Nullable;
@@ -76,7 +76,7 @@ record JsonRpcCalls(Map<String, DtmTransactionHandler.Operation> methods) {
     private record JsonRpcExchange(DtmHttpExchange request, Object id) implements DtmExchange {
 
         @Override
-        public Principal principal() {
+        public ClientPrincipal principal() {
             return request.principal();
         }
 

@@ -4,7 +4,7 @@ import static io.vertx.core.http.HttpMethod.DELETE;
 import static io.vertx.core.http.HttpMethod.GET;
 
 import io.mainstay.head.dtm.DtmRoute.Permission;
-import io.mainstay.head.web.PathParts;
+import io.mainstay.head.web.PathSegments;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.MessageTopic;
@@ -51,7 +51,7 @@ final class MessageTopicCalls {
 
     private void delete(DtmHttpExchange request) {
         String path = request.http().path();
-        topics.delete(PathParts.of(path == null ? "" : path).getLast(), responder(request));
+        topics.delete(PathSegments.of(path == null ? "" : path).getLast(), responder(request));
     }
 
     /// What gRPC's clients send, with the fields that [GrpcMessages#topic] names.

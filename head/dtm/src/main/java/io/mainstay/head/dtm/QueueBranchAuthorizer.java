@@ -2,7 +2,7 @@ package io.mainstay.head.dtm;
 
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Principal;
+import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.transactions.api.TransactionBranch;
@@ -19,7 +19,7 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
     private static final String DEFAULT_EXCHANGE = "amq.default";
 
     /// @throws BadTransException if not
-    void check(Principal principal, String checkTarget, List<TransactionBranch> branches) throws InvalidDtmRequestException {
+    void check(ClientPrincipal principal, String checkTarget, List<TransactionBranch> branches) throws InvalidDtmRequestException {
         check(principal, checkTarget);
         for (TransactionBranch branch : branches) {
             check(principal, branch.forward().target());
@@ -27,7 +27,7 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
         }
     }
 
-    private void check(Principal principal, String target) throws InvalidDtmRequestException {
+    private void check(ClientPrincipal principal, String target) throws InvalidDtmRequestException {
         if (!QueueAddress.isQueueAddress(target) || !users.isRequired()) {
             return;
         }
@@ -44,7 +44,7 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
         if (!isUnrestricted && !view.isPermitted(principal.name(), address.vhost(), Operation.WRITE, exchange)) {
             throw new InvalidDtmRequestException(
                     "the user %s may not publish to exchange '%s' in virtual host '%s'"
-                            .formatted(principal.shown(), exchange, address.vhost()));
+                            .formatted(principal.displayName(), exchange, address.vhost()));
         }
     }
 }

@@ -2,7 +2,7 @@ package io.mainstay.head.dtm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.head.base.Principal;
+import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
@@ -68,7 +68,7 @@ class DtmGrpcTest {
                                         DtmGrpcExchange caller =
                                                 new DtmGrpcExchange(
                                                         request,
-                                                        Principal.ANONYMOUS,
+                                                        ClientPrincipal.ANONYMOUS,
                                                         DtmGrpcConverter::gid);
                                         request.body()
                                                 .onSuccess(

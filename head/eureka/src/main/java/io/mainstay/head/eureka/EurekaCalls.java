@@ -1,9 +1,9 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.web.Answers;
-import io.mainstay.head.web.AuthGate;
-import io.mainstay.head.web.Bodies;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.web.HttpResponses;
+import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.Handler;
@@ -24,217 +24,217 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
 
     private static final CharSequence ORIGIN = HttpHeaders.createOptimized("Origin");
 
-    private static final Pattern ANY_ADDRESS = Pattern.compile("//(0\\.0\\.0\\.0|\\[::])(?=:)");
+    private static final Pattern WILDCARD_ADDRESS = Pattern.compile("//(0\\.0\\.0\\.0|\\[::])(?=:)");
 
     private final EurekaHeadConfig config;
-    private final ServiceRegistry inward;
-    private final AuthGate gate;
-    private final EurekaReads reads;
-    private final EurekaChanges changes;
+    private final ServiceRegistry inbound;
+    private final HttpAuthGate gate;
+    private final EurekaReadHandler reads;
+    private final EurekaWriteHandler writes;
 
     EurekaCalls(
             EurekaHeadConfig config,
-            ServiceRegistry inward,
-            AuthGate gate,
-            EurekaReads reads,
-            EurekaChanges changes) {
+            ServiceRegistry inbound,
+            HttpAuthGate gate,
+            EurekaReadHandler reads,
+            EurekaWriteHandler writes) {
         this.config = config;
-        this.inward = inward;
+        this.inbound = inbound;
         this.gate = gate;
         this.reads = reads;
-        this.changes = changes;
+        this.writes = writes;
     }
 
     /// A call with a body, after it has come.
-    private interface BodyCall {
-        void run(byte[] body) throws BadInputException;
+    private interface BodyHandler {
+        void run(byte[] body) throws InvalidEurekaInputException;
     }
 
     @Override
     public void handle(HttpServerRequest request) {
         if (request.method() != HttpMethod.GET && request.headers().contains(ORIGIN)) {
             // Only browsers send it, and a page of any site may send to a port of this machine.
-            EurekaAnswers.refuse(request, 403, "A web page may not change what is registered.");
+            EurekaResponses.sendError(request, 403, "A web page may not change what is registered.");
         } else {
-            gate.enter(request, principal -> admitted(request, principal));
+            gate.authenticate(request, principal -> onAuthenticated(request, principal));
         }
     }
 
-    private void admitted(HttpServerRequest request, Principal principal) {
-        if (!EurekaRights.may(principal.role(), request.method())) {
-            EurekaAnswers.refuse(request, 403, EurekaRights.refusal(principal));
+    private void onAuthenticated(HttpServerRequest request, ClientPrincipal principal) {
+        if (!EurekaAuthorizer.isAllowed(principal.role(), request.method())) {
+            EurekaResponses.sendError(request, 403, EurekaAuthorizer.roleDeniedMessage(principal));
             return;
         }
         try {
             String path = request.path();
-            EurekaPath called = EurekaPath.parse(path == null ? "" : path);
-            if (called.call() != EurekaPath.Call.NONE) {
-                request.routed(called.call().route());
+            EurekaPath parsed = EurekaPath.parse(path == null ? "" : path);
+            if (parsed.resource() != EurekaPath.Resource.NONE) {
+                request.routed(parsed.resource().route());
             }
-            if (EurekaRights.reaches(principal, called)) {
-                dispatch(request, called);
+            if (EurekaAuthorizer.canAccessNamespace(principal, parsed)) {
+                dispatch(request, parsed);
             } else {
-                EurekaAnswers.refuse(request, 403, EurekaRights.outside(principal, called));
+                EurekaResponses.sendError(request, 403, EurekaAuthorizer.namespaceDeniedMessage(principal, parsed));
             }
-        } catch (BadInputException bad) {
-            refuse(request, bad);
+        } catch (InvalidEurekaInputException invalid) {
+            rejectInvalid(request, invalid);
         }
     }
 
-    private void dispatch(HttpServerRequest request, EurekaPath path) throws BadInputException {
+    private void dispatch(HttpServerRequest request, EurekaPath path) throws InvalidEurekaInputException {
         HttpMethod method = request.method();
         boolean get = method == HttpMethod.GET;
-        switch (path.call()) {
-            case INSTANCE -> instance(request, method, key(path));
+        switch (path.resource()) {
+            case INSTANCE -> dispatchInstance(request, method, key(path));
             case APPS -> {
                 if (get) {
-                    reads.full(request, Form.wanted(request.headers()), path.namespace());
+                    reads.fetchAll(request, EurekaFormat.negotiate(request.headers()), path.namespace());
                 } else {
-                    EurekaAnswers.refuse(request, 405, "");
+                    EurekaResponses.sendError(request, 405, "");
                 }
             }
             case DELTA -> {
                 if (get) {
-                    reads.delta(request, Form.wanted(request.headers()), path.namespace());
+                    reads.fetchDelta(request, EurekaFormat.negotiate(request.headers()), path.namespace());
                 } else {
-                    EurekaAnswers.refuse(request, 405, "");
+                    EurekaResponses.sendError(request, 405, "");
                 }
             }
             case APP -> {
                 if (get) {
-                    reads.app(
-                            request, Form.wanted(request.headers()), path.namespace(), path.app());
+                    reads.fetchApp(
+                            request, EurekaFormat.negotiate(request.headers()), path.namespace(), path.app());
                 } else if (method == HttpMethod.POST) {
                     withBody(
                             request,
-                            EurekaLimits.REGISTRATION_BYTES,
-                            body -> changes.register(request, path.namespace(), path.app(), body));
+                            EurekaLimits.MAX_REGISTRATION_BYTES,
+                            body -> writes.register(request, path.namespace(), path.app(), body));
                 } else {
-                    EurekaAnswers.refuse(request, 405, "");
+                    EurekaResponses.sendError(request, 405, "");
                 }
             }
-            case STATUS -> status(request, method, key(path));
+            case STATUS -> dispatchStatus(request, method, key(path));
             case METADATA -> {
                 if (method == HttpMethod.PUT) {
-                    changes.metadata(request, key(path));
+                    writes.putMetadata(request, key(path));
                 } else {
-                    EurekaAnswers.refuse(request, 405, "");
+                    EurekaResponses.sendError(request, 405, "");
                 }
             }
             case ANY_INSTANCE -> {
                 if (get) {
-                    reads.anyInstance(
-                            request, Form.wanted(request.headers()), path.namespace(), path.id());
+                    reads.fetchInstanceById(
+                            request, EurekaFormat.negotiate(request.headers()), path.namespace(), path.id());
                 } else {
-                    EurekaAnswers.refuse(request, 405, "");
+                    EurekaResponses.sendError(request, 405, "");
                 }
             }
             case VIP, SECURE_VIP -> {
-                boolean secure = path.call() == EurekaPath.Call.SECURE_VIP;
+                boolean secure = path.resource() == EurekaPath.Resource.SECURE_VIP;
                 if (get) {
-                    reads.vip(
+                    reads.fetchByVip(
                             request,
-                            Form.wanted(request.headers()),
+                            EurekaFormat.negotiate(request.headers()),
                             path.namespace(),
                             path.id(),
                             secure);
                 } else {
-                    EurekaAnswers.refuse(request, 405, "");
+                    EurekaResponses.sendError(request, 405, "");
                 }
             }
             case BATCH -> {
                 if (!path.namespace().equals(InstanceKey.DEFAULT_NAMESPACE)) {
-                    EurekaAnswers.refuse(
+                    EurekaResponses.sendError(
                             request,
                             404,
                             "Eureka servers replicate to the namespace default only.");
                 } else if (method == HttpMethod.POST) {
-                    withBody(request, EurekaLimits.BATCH_BYTES, body -> batch(request, body));
+                    withBody(request, EurekaLimits.MAX_BATCH_BYTES, body -> handleReplicationBatch(request, body));
                 } else {
-                    EurekaAnswers.refuse(request, 405, "");
+                    EurekaResponses.sendError(request, 405, "");
                 }
             }
-            case ASG -> Answers.empty(request, method == HttpMethod.PUT ? 200 : 405);
-            case HOME -> home(request);
-            case NONE -> EurekaAnswers.refuse(request, 404, "");
+            case ASG -> HttpResponses.empty(request, method == HttpMethod.PUT ? 200 : 405);
+            case HOME -> redirectToConsole(request);
+            case NONE -> EurekaResponses.sendError(request, 404, "");
         }
     }
 
-    private void instance(HttpServerRequest request, HttpMethod method, InstanceKey key)
-            throws BadInputException {
+    private void dispatchInstance(HttpServerRequest request, HttpMethod method, InstanceKey key)
+            throws InvalidEurekaInputException {
         if (method == HttpMethod.PUT) {
-            changes.renew(request, key);
+            writes.renew(request, key);
         } else if (method == HttpMethod.GET) {
-            reads.instance(request, Form.wanted(request.headers()), key);
+            reads.fetchInstance(request, EurekaFormat.negotiate(request.headers()), key);
         } else if (method == HttpMethod.DELETE) {
-            changes.cancel(request, key);
+            writes.cancel(request, key);
         } else {
-            EurekaAnswers.refuse(request, 405, "");
+            EurekaResponses.sendError(request, 405, "");
         }
     }
 
-    private void status(HttpServerRequest request, HttpMethod method, InstanceKey key)
-            throws BadInputException {
+    private void dispatchStatus(HttpServerRequest request, HttpMethod method, InstanceKey key)
+            throws InvalidEurekaInputException {
         if (method == HttpMethod.PUT) {
-            changes.override(request, key);
+            writes.override(request, key);
         } else if (method == HttpMethod.DELETE) {
-            changes.clearOverride(request, key);
+            writes.clearOverride(request, key);
         } else {
-            EurekaAnswers.refuse(request, 405, "");
+            EurekaResponses.sendError(request, 405, "");
         }
     }
 
-    private void batch(HttpServerRequest request, byte[] body) throws BadInputException {
-        PeerBatch.run(inward, changes, InstanceKey.DEFAULT_NAMESPACE, request, body);
+    private void handleReplicationBatch(HttpServerRequest request, byte[] body) throws InvalidEurekaInputException {
+        EurekaReplicationHandler.run(inbound, writes, InstanceKey.DEFAULT_NAMESPACE, request, body);
     }
 
-    private void home(HttpServerRequest request) {
+    private void redirectToConsole(HttpServerRequest request) {
         if (config.consoleUrl().isEmpty()) {
-            EurekaAnswers.refuse(request, 404, "");
+            EurekaResponses.sendError(request, 404, "");
         } else {
             request.response()
                     .setStatusCode(302)
-                    .putHeader(HttpHeaders.LOCATION, console(request))
+                    .putHeader(HttpHeaders.LOCATION, consoleUrl(request))
                     .end();
         }
     }
 
     /// A node that is bound to every address is asked for by one of them, and no browser gets further with `0.0.0.0`.
-    private String console(HttpServerRequest request) {
-        HostAndPort asked = request.authority();
-        return asked == null
+    private String consoleUrl(HttpServerRequest request) {
+        HostAndPort requested = request.authority();
+        return requested == null
                 ? config.consoleUrl()
-                : ANY_ADDRESS
+                : WILDCARD_ADDRESS
                         .matcher(config.consoleUrl())
-                        .replaceFirst(Matcher.quoteReplacement("//" + asked.host()));
+                        .replaceFirst(Matcher.quoteReplacement("//" + requested.host()));
     }
 
-    private void withBody(HttpServerRequest request, int maxBytes, BodyCall call) {
-        Bodies.read(
+    private void withBody(HttpServerRequest request, int maxBytes, BodyHandler handler) {
+        RequestBodyReader.read(
                 request,
                 maxBytes,
                 body -> {
                     try {
-                        call.run(body);
-                    } catch (BadInputException bad) {
-                        refuse(request, bad);
+                        handler.run(body);
+                    } catch (InvalidEurekaInputException invalid) {
+                        rejectInvalid(request, invalid);
                     }
                 });
     }
 
-    private static void refuse(HttpServerRequest request, BadInputException bad) {
+    private static void rejectInvalid(HttpServerRequest request, InvalidEurekaInputException invalid) {
         if (LOG.isInfoEnabled()) {
             LOG.info(
                     "Refused a {} from {}: {}",
                     request.method(),
                     request.remoteAddress(),
-                    printable(String.valueOf(bad.getMessage())));
+                    sanitizeForLog(String.valueOf(invalid.getMessage())));
         }
-        EurekaAnswers.refuse(request, 400, String.valueOf(bad.getMessage()));
+        EurekaResponses.sendError(request, 400, String.valueOf(invalid.getMessage()));
     }
 
     /// A stranger's text must not forge lines of the log.
-    private static String printable(String text) {
+    private static String sanitizeForLog(String text) {
         return text.replaceAll("\\p{Cntrl}", "?");
     }
 

@@ -4,8 +4,8 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.web.Answers;
-import io.mainstay.head.web.AuthGate;
+import io.mainstay.head.web.HttpResponses;
+import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads.Handle;
@@ -21,16 +21,16 @@ import java.util.List;
 /// It keeps no state but encoded bytes that it can make again; what it tells is the registry's view. Stop it before the registry.
 public final class EurekaHead implements Head {
 
-    private static final Duration SWEEP = Duration.ofSeconds(15);
+    private static final Duration CACHE_SWEEP_INTERVAL = Duration.ofSeconds(15);
 
     private final WebServer server;
     private final Endpoint endpoint;
-    private final Handle sweep;
+    private final Handle cacheSweep;
 
-    private EurekaHead(WebServer server, Endpoint endpoint, Handle sweep) {
+    private EurekaHead(WebServer server, Endpoint endpoint, Handle cacheSweep) {
         this.server = server;
         this.endpoint = endpoint;
-        this.sweep = sweep;
+        this.cacheSweep = cacheSweep;
     }
 
     /// Listens; returns when clients are served.
@@ -39,24 +39,24 @@ public final class EurekaHead implements Head {
     /// @param vertx event loops of the node, from [io.mainstay.head.web.EventLoops]; they stay the caller's
     public static EurekaHead start(
             EurekaHeadConfig config,
-            EurekaPeers peers,
+            EurekaPeerBridge peers,
             Authenticator authenticator,
             Platform platform,
             Vertx vertx)
             throws PortUnavailableException {
-        NamespaceCaches caches = new NamespaceCaches(platform.clock());
-        EurekaReads reads = new EurekaReads(vertx, peers.outward(), platform.clock(), caches);
-        EurekaChanges changes = new EurekaChanges(peers);
+        EurekaCacheManager caches = new EurekaCacheManager(platform.clock());
+        EurekaReadHandler reads = new EurekaReadHandler(vertx, peers.outbound(), platform.clock(), caches);
+        EurekaWriteHandler writes = new EurekaWriteHandler(peers);
         EurekaCalls calls =
                 new EurekaCalls(
                         config,
-                        peers.inward(),
-                        new AuthGate(authenticator, EurekaHead::challenge),
+                        peers.inbound(),
+                        new HttpAuthGate(authenticator, EurekaHead::challenge),
                         reads,
-                        changes);
+                        writes);
         WebServer server = WebServer.start(vertx, config.web(), calls);
-        Handle sweep = platform.threads().every("eureka-forms", SWEEP, caches::dropUnread);
-        return new EurekaHead(server, config.web().endpoint(server.port()), sweep);
+        Handle cacheSweep = platform.threads().every("eureka-forms", CACHE_SWEEP_INTERVAL, caches::evictIdle);
+        return new EurekaHead(server, config.web().endpoint(server.port()), cacheSweep);
     }
 
     @Override
@@ -65,11 +65,11 @@ public final class EurekaHead implements Head {
     }
 
     /// Without a word: clients log what they cannot read instead of the status.
-    private static void challenge(HttpServerRequest request, int status, String sentence) {
+    private static void challenge(HttpServerRequest request, int status, String message) {
         if (status == 401) {
-            request.response().putHeader("WWW-Authenticate", AuthGate.challenge("eureka"));
+            request.response().putHeader("WWW-Authenticate", HttpAuthGate.challenge("eureka"));
         }
-        Answers.refuse(request, status, "");
+        HttpResponses.reject(request, status, "");
     }
 
     /// The port that is listened on.
@@ -80,7 +80,7 @@ public final class EurekaHead implements Head {
     /// Takes no more requests. Idempotent; not on an event loop.
     @Override
     public void close() {
-        sweep.close();
+        cacheSweep.close();
         server.close();
     }
 }

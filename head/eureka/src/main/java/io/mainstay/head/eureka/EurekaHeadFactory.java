@@ -39,29 +39,29 @@ public final class EurekaHeadFactory implements HeadFactory {
     /// Changes that come through any head are told to the peers: the registry that is offered from now on does so.
     @Override
     public void prepare(HeadContext context) throws IOException {
-        EurekaPeers peers;
+        EurekaPeerBridge peers;
         try {
             peers =
-                    EurekaPeers.start(
+                    EurekaPeerBridge.start(
                             context.settings().list("eureka.peers"),
                             context.services().get(ServiceRegistry.class),
                             InstanceKey.DEFAULT_NAMESPACE,
                             context.platform(),
                             context.services().get(Vertx.class));
-        } catch (IllegalArgumentException unusable) {
-            throw new IOException(String.valueOf(unusable.getMessage()), unusable);
+        } catch (IllegalArgumentException invalid) {
+            throw new IOException(String.valueOf(invalid.getMessage()), invalid);
         }
-        context.parts().accept(peers);
+        context.resources().accept(peers);
         InstanceAnnouncer.offer(context.services());
-        context.services().register(EurekaPeers.class, peers);
-        context.services().register(ServiceRegistry.class, peers.outward());
+        context.services().register(EurekaPeerBridge.class, peers);
+        context.services().register(ServiceRegistry.class, peers.outbound());
     }
 
     @Override
     public Head start(HeadContext context) throws IOException {
         return EurekaHead.start(
                 new EurekaHeadConfig(WebServerConfig.of(context, PORT), context.address("http")),
-                context.services().get(EurekaPeers.class),
+                context.services().get(EurekaPeerBridge.class),
                 PortAuthenticator.of(context, AuthPort.EUREKA),
                 context.platform(),
                 context.services().get(Vertx.class));

@@ -15,9 +15,9 @@ import java.util.Locale;
 /// @param call which resource
 /// @param app service name in upper case, empty if the resource has none
 /// @param id instance id, virtual address or batch name; empty if the resource has none
-record EurekaPath(String namespace, Call call, String app, String id) {
+record EurekaPath(String namespace, Resource resource, String app, String id) {
 
-    enum Call {
+    enum Resource {
         /// `/`, `/eureka`: a browser.
         HOME("/eureka"),
         /// `apps`
@@ -47,7 +47,7 @@ record EurekaPath(String namespace, Call call, String app, String id) {
 
         private final String route;
 
-        Call(String route) {
+        Resource(String route) {
             this.route = route;
         }
 
@@ -58,41 +58,41 @@ record EurekaPath(String namespace, Call call, String app, String id) {
     }
 
     private static final int MAX_SEGMENTS = 8;
-    private static final EurekaPath NOTHING = new EurekaPath(DEFAULT_NAMESPACE, Call.NONE, "", "");
-    private static final EurekaPath HOME = new EurekaPath(DEFAULT_NAMESPACE, Call.HOME, "", "");
-    private static final EurekaPath ALL = new EurekaPath(DEFAULT_NAMESPACE, Call.APPS, "", "");
-    private static final EurekaPath RECENT = new EurekaPath(DEFAULT_NAMESPACE, Call.DELTA, "", "");
+    private static final EurekaPath NOT_FOUND = new EurekaPath(DEFAULT_NAMESPACE, Resource.NONE, "", "");
+    private static final EurekaPath HOME = new EurekaPath(DEFAULT_NAMESPACE, Resource.HOME, "", "");
+    private static final EurekaPath FULL_FETCH = new EurekaPath(DEFAULT_NAMESPACE, Resource.APPS, "", "");
+    private static final EurekaPath DELTA_FETCH = new EurekaPath(DEFAULT_NAMESPACE, Resource.DELTA, "", "");
     private static final EurekaPath REPLICATION =
-            new EurekaPath(DEFAULT_NAMESPACE, Call.BATCH, "", "");
+            new EurekaPath(DEFAULT_NAMESPACE, Resource.BATCH, "", "");
 
     /// @param path raw, as it stands in the request line, without the query
-    static EurekaPath parse(String path) throws BadInputException {
+    static EurekaPath parse(String path) throws InvalidEurekaInputException {
         List<String> segments = segments(path);
         if (segments.isEmpty()) {
             return HOME;
         }
         if (segments.getFirst().equals("eureka")) {
-            return within(DEFAULT_NAMESPACE, segments, 1);
+            return parseResource(DEFAULT_NAMESPACE, segments, 1);
         }
         if (segments.size() > 2
                 && segments.getFirst().equals("ns")
                 && segments.get(2).equals("eureka")) {
-            return within(namespace(segments.get(1)), segments, 3);
+            return parseResource(namespace(segments.get(1)), segments, 3);
         }
-        return NOTHING;
+        return NOT_FOUND;
     }
 
-    private static String namespace(String raw) throws BadInputException {
-        String name = PercentCoding.segment(raw);
+    private static String namespace(String raw) throws InvalidEurekaInputException {
+        String name = PercentCoding.decodeSegment(raw);
         if (!NamespaceName.isValid(name)) {
-            throw new BadInputException("A namespace has " + NamespaceName.RULE + ".");
+            throw new InvalidEurekaInputException("A namespace has " + NamespaceName.RULE + ".");
         }
         return name;
     }
 
     /// @param from the first segment after `eureka`
-    private static EurekaPath within(String namespace, List<String> segments, int from)
-            throws BadInputException {
+    private static EurekaPath parseResource(String namespace, List<String> segments, int from)
+            throws InvalidEurekaInputException {
         int first = segments.size() > from && segments.get(from).equals("v2") ? from + 1 : from;
         int count = segments.size() - first;
         if (count == 0) {
@@ -102,54 +102,54 @@ record EurekaPath(String namespace, Call call, String app, String id) {
         String b = count > 2 ? segments.get(first + 2) : "";
         String c = count > 3 ? segments.get(first + 3) : "";
         return switch (segments.get(first)) {
-            case "apps" -> apps(namespace, count, a, b, c);
-            case "instances" -> count == 2 ? named(namespace, Call.ANY_INSTANCE, "", a) : NOTHING;
-            case "vips" -> count == 2 ? named(namespace, Call.VIP, "", a) : NOTHING;
-            case "svips" -> count == 2 ? named(namespace, Call.SECURE_VIP, "", a) : NOTHING;
+            case "apps" -> parseApps(namespace, count, a, b, c);
+            case "instances" -> count == 2 ? decoded(namespace, Resource.ANY_INSTANCE, "", a) : NOT_FOUND;
+            case "vips" -> count == 2 ? decoded(namespace, Resource.VIP, "", a) : NOT_FOUND;
+            case "svips" -> count == 2 ? decoded(namespace, Resource.SECURE_VIP, "", a) : NOT_FOUND;
             case "peerreplication" ->
-                    count == 2 && a.equals("batch") ? REPLICATION.in(namespace) : NOTHING;
+                    count == 2 && a.equals("batch") ? REPLICATION.withNamespace(namespace) : NOT_FOUND;
             case "asg" ->
-                    count == 3 && b.equals("status") ? named(namespace, Call.ASG, "", a) : NOTHING;
-            default -> NOTHING;
+                    count == 3 && b.equals("status") ? decoded(namespace, Resource.ASG, "", a) : NOT_FOUND;
+            default -> NOT_FOUND;
         };
     }
 
-    private static EurekaPath apps(
-            String namespace, int count, String app, String id, String aspect)
-            throws BadInputException {
+    private static EurekaPath parseApps(
+            String namespace, int count, String app, String id, String subresource)
+            throws InvalidEurekaInputException {
         return switch (count) {
-            case 1 -> ALL.in(namespace);
+            case 1 -> FULL_FETCH.withNamespace(namespace);
             case 2 ->
                     app.equals("delta")
-                            ? RECENT.in(namespace)
-                            : named(namespace, Call.APP, app, "");
-            case 3 -> named(namespace, Call.INSTANCE, app, id);
+                            ? DELTA_FETCH.withNamespace(namespace)
+                            : decoded(namespace, Resource.APP, app, "");
+            case 3 -> decoded(namespace, Resource.INSTANCE, app, id);
             case 4 ->
-                    switch (aspect) {
-                        case "status" -> named(namespace, Call.STATUS, app, id);
-                        case "metadata" -> named(namespace, Call.METADATA, app, id);
-                        default -> NOTHING;
+                    switch (subresource) {
+                        case "status" -> decoded(namespace, Resource.STATUS, app, id);
+                        case "metadata" -> decoded(namespace, Resource.METADATA, app, id);
+                        default -> NOT_FOUND;
                     };
-            default -> NOTHING;
+            default -> NOT_FOUND;
         };
     }
 
     /// The same object where that is the same path.
-    private EurekaPath in(String other) {
-        return other.equals(namespace) ? this : new EurekaPath(other, call, app, id);
+    private EurekaPath withNamespace(String other) {
+        return other.equals(namespace) ? this : new EurekaPath(other, resource, app, id);
     }
 
-    private static EurekaPath named(String namespace, Call call, String app, String id)
-            throws BadInputException {
+    private static EurekaPath decoded(String namespace, Resource call, String app, String id)
+            throws InvalidEurekaInputException {
         return new EurekaPath(
                 namespace,
                 call,
-                Names.checked(PercentCoding.segment(app)).toUpperCase(Locale.ROOT),
-                Names.checked(PercentCoding.segment(id)));
+                EurekaNameValidator.validate(PercentCoding.decodeSegment(app)).toUpperCase(Locale.ROOT),
+                EurekaNameValidator.validate(PercentCoding.decodeSegment(id)));
     }
 
     /// Raw segments; empty ones do not count. Split before decoding, so that an encoded slash stays within its name.
-    private static List<String> segments(String path) throws BadInputException {
+    private static List<String> segments(String path) throws InvalidEurekaInputException {
         List<String> segments = new ArrayList<>(6);
         int at = 0;
         while (at < path.length()) {
@@ -157,7 +157,7 @@ record EurekaPath(String namespace, Call call, String app, String id) {
             end = end < 0 ? path.length() : end;
             if (end > at) {
                 if (segments.size() == MAX_SEGMENTS) {
-                    throw new BadInputException("The path has too many parts.");
+                    throw new InvalidEurekaInputException("The path has too many parts.");
                 }
                 segments.add(path.substring(at, end));
             }

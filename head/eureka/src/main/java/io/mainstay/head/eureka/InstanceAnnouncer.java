@@ -1,7 +1,7 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.common.NodeServices;
-import io.mainstay.head.base.Announcer;
+import io.mainstay.head.base.AddressAnnouncer;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.TreeMap;
 
 /// Keeps an address of this node registered as an instance of a service.
-final class InstanceAnnouncer implements Announcer {
+final class InstanceAnnouncer implements AddressAnnouncer {
 
     private static final Logger LOG = LoggerFactory.getLogger(InstanceAnnouncer.class);
 

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /// A path is `hostName`, `leaseInfo.durationInSecs`, `port.$`, `dataCenterInfo.@class`. Unknown paths are dropped: newer clients may send more.
 final class InstanceDocument {
 
-    private static final Set<String> KNOWN =
+    private static final Set<String> KNOWN_PATHS =
             Set.of(
                     "instanceId",
                     "hostName",
@@ -47,22 +47,22 @@ final class InstanceDocument {
     private boolean dataCenter;
 
     /// Takes a value; of a path that is there twice the last wins.
-    void put(String path, String value) throws BadInputException {
+    void put(String path, String value) throws InvalidEurekaInputException {
         if (path.startsWith("metadata.")) {
             putBounded(metadata, path.substring("metadata.".length()), value);
         } else if (path.startsWith("dataCenterInfo.metadata.")) {
             putBounded(
                     dataCenterMetadata, path.substring("dataCenterInfo.metadata.".length()), value);
         } else {
-            String known = canonical(path);
-            if (KNOWN.contains(known)) {
-                fields.put(known, value);
+            String canonical = canonicalPath(path);
+            if (KNOWN_PATHS.contains(canonical)) {
+                fields.put(canonical, value);
             }
         }
     }
 
     /// An object begins at `path`: that it is there may matter even if it is empty.
-    void begin(String path) {
+    void beginObject(String path) {
         dataCenter |= path.equals("dataCenterInfo");
     }
 
@@ -70,10 +70,10 @@ final class InstanceDocument {
     static boolean mustBeScalar(String path) {
         return path.startsWith("metadata.")
                 || path.startsWith("dataCenterInfo.metadata.")
-                || KNOWN.contains(path);
+                || KNOWN_PATHS.contains(path);
     }
 
-    @Nullable String text(String path) {
+    @Nullable String value(String path) {
         return fields.get(path);
     }
 
@@ -90,7 +90,7 @@ final class InstanceDocument {
     }
 
     /// Netflix's XML and older JSON write `overriddenstatus`; some clients send a port as a bare number.
-    private static String canonical(String path) {
+    private static String canonicalPath(String path) {
         return switch (path) {
             case "overriddenstatus" -> "overriddenStatus";
             case "port" -> "port.$";
@@ -103,15 +103,15 @@ final class InstanceDocument {
     }
 
     private static void putBounded(TreeMap<String, String> map, String key, String value)
-            throws BadInputException {
+            throws InvalidEurekaInputException {
         // XStream names the class of an empty map in this place.
         if (key.equals("@class")) {
             return;
         }
         map.put(key, value);
-        if (map.size() > EurekaLimits.METADATA_KEYS) {
-            throw new BadInputException(
-                    "The metadata has more than %d keys.".formatted(EurekaLimits.METADATA_KEYS));
+        if (map.size() > EurekaLimits.MAX_METADATA_KEYS) {
+            throw new InvalidEurekaInputException(
+                    "The metadata has more than %d keys.".formatted(EurekaLimits.MAX_METADATA_KEYS));
         }
     }
 }

@@ -13,17 +13,17 @@ final class PercentCoding {
     private PercentCoding() {}
 
     /// One path segment; `+` is itself.
-    static String segment(String raw) throws BadInputException {
+    static String decodeSegment(String raw) throws InvalidEurekaInputException {
         return decode(raw, false);
     }
 
     /// The first value of `name` in a raw query, or `null`. Names are compared undecoded: Eureka's are plain letters.
     /// A text as one segment of a path.
-    static String encoded(String text) {
+    static String encodeSegment(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    static @Nullable String first(@Nullable String query, String name) throws BadInputException {
+    static @Nullable String firstQueryValue(@Nullable String query, String name) throws InvalidEurekaInputException {
         if (query == null) {
             return null;
         }
@@ -41,7 +41,7 @@ final class PercentCoding {
     }
 
     /// All pairs of a raw query; of several values the first wins, as with Eureka.
-    static TreeMap<String, String> pairs(@Nullable String query) throws BadInputException {
+    static TreeMap<String, String> queryParameters(@Nullable String query) throws InvalidEurekaInputException {
         TreeMap<String, String> pairs = new TreeMap<>();
         if (query == null) {
             return pairs;
@@ -61,7 +61,7 @@ final class PercentCoding {
         pairs.putIfAbsent(name, value);
     }
 
-    private static String decode(String raw, boolean plusIsSpace) throws BadInputException {
+    private static String decode(String raw, boolean plusIsSpace) throws InvalidEurekaInputException {
         if (raw.indexOf('%') < 0 && (!plusIsSpace || raw.indexOf('+') < 0)) {
             return raw;
         }
@@ -72,9 +72,9 @@ final class PercentCoding {
             byte b = source[i];
             if (b == '%') {
                 if (i + 2 >= source.length) {
-                    throw new BadInputException("The address ends within a percent-encoding.");
+                    throw new InvalidEurekaInputException("The address ends within a percent-encoding.");
                 }
-                int value = hex(source[i + 1]) << 4 | hex(source[i + 2]);
+                int value = hexDigit(source[i + 1]) << 4 | hexDigit(source[i + 2]);
                 decoded[length++] = (byte) value;
                 i += 2;
             } else {
@@ -84,10 +84,10 @@ final class PercentCoding {
         return new String(decoded, 0, length, StandardCharsets.UTF_8);
     }
 
-    private static int hex(byte digit) throws BadInputException {
+    private static int hexDigit(byte digit) throws InvalidEurekaInputException {
         int value = Character.digit(digit, 16);
         if (value < 0) {
-            throw new BadInputException("A % in the address is not followed by two hex digits.");
+            throw new InvalidEurekaInputException("A % in the address is not followed by two hex digits.");
         }
         return value;
     }

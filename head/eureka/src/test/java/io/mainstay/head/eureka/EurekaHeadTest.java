@@ -41,11 +41,11 @@ class EurekaHeadTest {
             "lastUpdatedTimestamp":"1700000000000","lastDirtyTimestamp":"7","actionType":"ADDED"}""";
 
     private @TempDir Path directory;
-    private HeadFixture head;
+    private EurekaHeadFixture head;
 
     @BeforeEach
     void start() throws Exception {
-        head = new HeadFixture(directory, Authenticator.open());
+        head = new EurekaHeadFixture(directory, Authenticator.allowAll());
     }
 
     @AfterEach
@@ -61,7 +61,7 @@ class EurekaHeadTest {
     }
 
     @Test
-    void registrationComesBackInTheLegacyShape() throws Exception {
+    void registrationIsReturnedInLegacyFormat() throws Exception {
         assertThat(head.register("ORDERS", ORDERS).statusCode()).isEqualTo(204);
         String list = "{\"name\":\"ORDERS\",\"instance\":[" + INSTANCE_JSON + "]}";
         String all =
@@ -84,7 +84,7 @@ class EurekaHeadTest {
     }
 
     @Test
-    void compactDropsWhatClientsDoNotRoute() throws Exception {
+    void compactFormatOmitsFieldsNotUsedForRouting() throws Exception {
         head.register("ORDERS", ORDERS);
         String body =
                 head.send(
@@ -102,11 +102,11 @@ class EurekaHeadTest {
     }
 
     @Test
-    void xmlIsTheAnswerWithoutAcceptAndCanBeReadBack() throws Exception {
+    void xmlIsTheDefaultFormatAndRoundTrips() throws Exception {
         head.register("ORDERS", ORDERS);
-        var answer = head.send("GET", "/eureka/apps/");
-        assertThat(answer.headers().firstValue("content-type")).contains("application/xml");
-        assertThat(answer.body())
+        var response = head.send("GET", "/eureka/apps/");
+        assertThat(response.headers().firstValue("content-type")).contains("application/xml");
+        assertThat(response.body())
                 .contains(
                         "<apps__hashcode>UP_1_</apps__hashcode>",
                         "<port enabled=\"true\">8080</port>",
@@ -134,23 +134,23 @@ class EurekaHeadTest {
                 head.bytes(
                         "/eureka/apps/", "Accept", "application/json", "Accept-Encoding", "gzip");
         assertThat(packed.headers().firstValue("content-encoding")).contains("gzip");
-        assertThat(Gzip.unpack(packed.body(), 100_000))
+        assertThat(Gzip.decompress(packed.body(), 100_000))
                 .isInstanceOfSatisfying(
-                        Gzip.Unpacked.class,
+                        Gzip.Decompressed.class,
                         unpacked ->
                                 assertThat(new String(unpacked.bytes(), StandardCharsets.UTF_8))
                                         .contains(INSTANCE_JSON));
     }
 
     @Test
-    void beatsAreAnsweredByWhatIsKnown() throws Exception {
+    void renewalStatusDependsOnStoredRegistration() throws Exception {
         String id = "/eureka/apps/ORDERS/orders:1";
         assertThat(head.send("PUT", id + "?status=UP&lastDirtyTimestamp=7").statusCode())
                 .isEqualTo(404);
         head.register("ORDERS", ORDERS);
-        var beat = head.send("PUT", id + "?status=UP&lastDirtyTimestamp=7");
-        assertThat(beat.statusCode()).isEqualTo(200);
-        assertThat(beat.headers().firstValue("content-length")).contains("0");
+        var heartbeat = head.send("PUT", id + "?status=UP&lastDirtyTimestamp=7");
+        assertThat(heartbeat.statusCode()).isEqualTo(200);
+        assertThat(heartbeat.headers().firstValue("content-length")).contains("0");
         assertThat(head.send("PUT", id + "?lastDirtyTimestamp=8").statusCode()).isEqualTo(404);
         byte[] jersey = "{}".getBytes(StandardCharsets.UTF_8);
         assertThat(head.send("PUT", id, jersey, "Content-Type", "application/json").statusCode())
@@ -159,7 +159,7 @@ class EurekaHeadTest {
     }
 
     @Test
-    void anOverrideGoesBeforeTheOwnersStatusUntilItIsRemoved() throws Exception {
+    void overrideTakesPrecedenceUntilRemoved() throws Exception {
         head.register("ORDERS", ORDERS);
         String id = "/eureka/apps/ORDERS/orders:1";
         assertThat(head.send("PUT", id + "/status?value=OUT_OF_SERVICE").statusCode())
@@ -238,13 +238,13 @@ class EurekaHeadTest {
                 {"appName":"ORDERS","id":"orders:1","action":"Cancel"},
                 {"appName":"ORDERS","id":"orders:1","action":"Cancel"}]}"""
                         .formatted(register);
-        String answer =
+        String response =
                 head.send(
                                 "POST",
                                 "/eureka/peerreplication/batch/",
                                 batch.getBytes(StandardCharsets.UTF_8))
                         .body();
-        assertThat(answer)
+        assertThat(response)
                 .isEqualTo(
                         """
                         {"responseList":[{"statusCode":404},{"statusCode":200},{"statusCode":200},\
@@ -254,11 +254,11 @@ class EurekaHeadTest {
     }
 
     @Test
-    void aBrowserIsLedToTheConsole() throws Exception {
+    void browserIsRedirectedToConsole() throws Exception {
         for (String path : new String[] {"/", "/eureka", "/eureka/"}) {
-            var answer = head.send("GET", path);
-            assertThat(answer.statusCode()).isEqualTo(302);
-            assertThat(answer.headers().firstValue("location")).contains(HeadFixture.CONSOLE);
+            var response = head.send("GET", path);
+            assertThat(response.statusCode()).isEqualTo(302);
+            assertThat(response.headers().firstValue("location")).contains(EurekaHeadFixture.CONSOLE);
         }
         assertThat(head.send("GET", "/favicon.ico").statusCode()).isEqualTo(404);
         assertThat(head.send("PUT", "/eureka/asg/x/status?value=ENABLED").statusCode())

@@ -18,13 +18,13 @@ import java.util.function.Function;
 final class FakeEurekaServer implements AutoCloseable {
 
     /// What it was told, as `Register i1`.
-    final List<String> told = new CopyOnWriteArrayList<>();
+    final List<String> received = new CopyOnWriteArrayList<>();
 
     final List<Integer> batchSizes = new CopyOnWriteArrayList<>();
     final List<String> credentials = new CopyOnWriteArrayList<>();
 
     /// Answer to an item: a status, or a status and an entity as `409 {…}`.
-    volatile Function<String, String> answers = item -> "200";
+    volatile Function<String, String> itemResponses = item -> "200";
 
     /// Body of a full fetch.
     volatile String applications = "{\"applications\":{\"application\":[]}}";
@@ -36,7 +36,7 @@ final class FakeEurekaServer implements AutoCloseable {
 
     FakeEurekaServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/eureka/", this::answer);
+        server.createContext("/eureka/", this::handle);
         server.start();
     }
 
@@ -53,7 +53,7 @@ final class FakeEurekaServer implements AutoCloseable {
                 .formatted(String.join(",", instances));
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
             credentials.add(exchange.getRequestHeaders().getFirst("Authorization"));
@@ -72,16 +72,16 @@ final class FakeEurekaServer implements AutoCloseable {
     private String batch(byte[] body) throws IOException {
         List<String> responses = new ArrayList<>();
         try {
-            List<ReplicationItem> items = JsonReader.batch(body);
+            List<InboundReplicationItem> items = EurekaJsonReader.readBatch(body);
             batchSizes.add(items.size());
-            for (ReplicationItem item : items) {
-                String said = item.text("action") + " " + item.text("id");
-                told.add(said);
-                String[] answer = answers.apply(said).split(" ", 2);
-                String entity = answer.length == 1 ? "" : ",\"responseEntity\":" + answer[1];
-                responses.add("{\"statusCode\":" + answer[0] + entity + "}");
+            for (InboundReplicationItem item : items) {
+                String said = item.field("action") + " " + item.field("id");
+                received.add(said);
+                String[] response = itemResponses.apply(said).split(" ", 2);
+                String entity = response.length == 1 ? "" : ",\"responseEntity\":" + response[1];
+                responses.add("{\"statusCode\":" + response[0] + entity + "}");
             }
-        } catch (BadInputException | JacksonException broken) {
+        } catch (InvalidEurekaInputException | JacksonException broken) {
             throw new IOException("not a batch", broken);
         }
         return "{\"responseList\":[" + String.join(",", responses) + "]}";

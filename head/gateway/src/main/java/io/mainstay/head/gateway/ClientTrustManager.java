@@ -1,6 +1,6 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.head.base.TlsPair;
+import io.mainstay.head.base.TlsKeyMaterial;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,14 +33,14 @@ final class ClientTrustManager extends X509ExtendedTrustManager {
 
     /// @param authorities PEM file with their certificates
     /// @param revoked PEM file with their lists; `null`: nothing is revoked
-    static ClientTrustManager of(Path trustedCas, @Nullable Path crls) throws TlsPair.Unusable {
+    static ClientTrustManager of(Path trustedCas, @Nullable Path crls) throws TlsKeyMaterial.InvalidFileException {
         List<X509Certificate> certificates =
-                TlsPair.certificates(GatewayHeadFactory.CLIENT_CA.key(), trustedCas);
+                TlsKeyMaterial.readCertificates(GatewayHeadFactory.CLIENT_CA.key(), trustedCas);
         return new ClientTrustManager(
                 trustManagerFor(certificates),
                 crls == null
                         ? List.of()
-                        : TlsPair.revocations(
+                        : TlsKeyMaterial.readCrls(
                                 GatewayHeadFactory.CLIENT_REVOKED.key(), crls, certificates));
     }
 

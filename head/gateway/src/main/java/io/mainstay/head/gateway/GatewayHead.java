@@ -96,7 +96,7 @@ final class GatewayHead implements Head {
     }
 
     private void runPeriodicTasks() {
-        server.each(Http1ClientConnection::checkTimeouts);
+        server.forEachConnection(Http1ClientConnection::checkTimeouts);
         certificates.reload();
         upstreamTls.evictChanged();
         preconnect();
@@ -106,7 +106,7 @@ final class GatewayHead implements Head {
     private void preconnect() {
         List<Route> routes = gateway.router().routes().stream().filter(Route::connectAhead).toList();
         if (!routes.isEmpty() && !endpoints.isEmpty()) {
-            server.eachLoop(
+            server.forEachLoop(
                     loop -> {
                         UpstreamConnectionPool upstreams = loops.apply(loop).pool();
                         for (Route route : routes) {
@@ -153,7 +153,7 @@ final class GatewayHead implements Head {
         if (closed || !endpoints.isEmpty() || !gateway.router().hasRoutes()) {
             return;
         }
-        if (GatewayHeadFactory.PLAIN.isOn(context.settings())) {
+        if (GatewayHeadFactory.PLAIN.isEnabled(context.settings())) {
             listen(TcpPort.of(context, GatewayHeadFactory.PLAIN, "http"));
         }
         openSecure();
@@ -209,7 +209,7 @@ final class GatewayHead implements Head {
     }
 
     int clientCount() {
-        return server.count();
+        return server.connectionCount();
     }
 
     @Override

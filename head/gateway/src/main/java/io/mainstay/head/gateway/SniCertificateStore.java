@@ -1,7 +1,7 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.head.base.TlsKeys;
-import io.mainstay.head.base.TlsPair;
+import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.platform.OperatorFile;
 import io.netty.handler.ssl.ClientAuth;
@@ -46,18 +46,18 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
     /// @param usual for names that no certificate bears
     private record Table(Map<String, SslContext> byHostName, @Nullable SslContext defaultContext) {}
 
-    private final @Nullable TlsKeys nodeKeys;
+    private final @Nullable TlsKeyFiles nodeKeys;
     private final @Nullable Path directory;
     private final @Nullable Path clientCaFile;
     private final @Nullable Path crlFile;
-    private final Map<TlsKeys, Entry> entries = new LinkedHashMap<>();
+    private final Map<TlsKeyFiles, Entry> entries = new LinkedHashMap<>();
     private volatile Table table = new Table(Map.of(), null);
 
     /// @param own for names that no other certificate bears
     /// @param clients PEM file with authorities of clients; `null`: those are not asked for certificates
     /// @param revoked PEM file with lists of what those authorities have revoked; `null`: nothing
     SniCertificateStore(
-            @Nullable TlsKeys nodeKeys,
+            @Nullable TlsKeyFiles nodeKeys,
             @Nullable Path directory,
             @Nullable Path clientCaFile,
             @Nullable Path crlFile) {
@@ -76,10 +76,10 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
     ///
     /// @return whether anything has
     synchronized boolean reload() {
-        List<TlsKeys> files = listKeyPairs();
+        List<TlsKeyFiles> files = listKeyPairs();
         boolean changed = entries.keySet().retainAll(files);
         String trustStamp = stamp(clientCaFile) + stamp(crlFile);
-        for (TlsKeys keys : files) {
+        for (TlsKeyFiles keys : files) {
             String stamp =
                     trustStamp
                             + new OperatorFile(keys.certificate()).changeStamp()
@@ -100,8 +100,8 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
         return file == null ? "" : new OperatorFile(file).changeStamp();
     }
 
-    private List<TlsKeys> listKeyPairs() {
-        List<TlsKeys> files = new ArrayList<>();
+    private List<TlsKeyFiles> listKeyPairs() {
+        List<TlsKeyFiles> files = new ArrayList<>();
         if (nodeKeys != null) {
             files.add(nodeKeys);
         }
@@ -126,7 +126,7 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
         return file.path().getFileName().toString();
     }
 
-    private static void add(OperatorFile file, List<TlsKeys> files) {
+    private static void add(OperatorFile file, List<TlsKeyFiles> files) {
         String name = fileName(file);
         if (file.isDirectory()) {
             OperatorFile within = new OperatorFile(file.path().resolve(name));
@@ -138,19 +138,19 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
         }
     }
 
-    private static void add(OperatorFile certificate, OperatorFile key, List<TlsKeys> files) {
+    private static void add(OperatorFile certificate, OperatorFile key, List<TlsKeyFiles> files) {
         if (!certificate.changeStamp().isEmpty() && !key.changeStamp().isEmpty()) {
-            files.add(new TlsKeys(certificate.path(), key.path()));
+            files.add(new TlsKeyFiles(certificate.path(), key.path()));
         }
     }
 
-    private Entry read(TlsKeys keys, String stamp, @Nullable Entry previous) {
+    private Entry read(TlsKeyFiles keys, String stamp, @Nullable Entry previous) {
         try {
-            TlsPair pair = TlsPair.read(KEY, KEY, keys);
+            TlsKeyMaterial pair = TlsKeyMaterial.read(KEY, KEY, keys);
             SslContextBuilder builder =
                     SslContextBuilder.forServer(pair.key(), pair.chain())
                             .applicationProtocolConfig(
-                                    TcpServer.offering(List.of("h2", "http/1.1")));
+                                    TcpServer.alpnConfig(List.of("h2", "http/1.1")));
             if (clientCaFile != null) {
                 builder.clientAuth(ClientAuth.OPTIONAL)
                         .trustManager(ClientTrustManager.of(clientCaFile, crlFile));
@@ -159,7 +159,7 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
             List<String> names = dnsNames(pair.chain().getFirst());
             LOG.info("TLS of the gateway: {} for {}", keys.certificate(), names);
             return new Entry(stamp, names, context);
-        } catch (TlsPair.Unusable | SSLException | CertificateParsingException e) {
+        } catch (TlsKeyMaterial.InvalidFileException | SSLException | CertificateParsingException e) {
             LOG.error(
                     "{}{}",
                     e.getMessage(),
@@ -184,10 +184,10 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
         return names;
     }
 
-    private Table buildTable(List<TlsKeys> files) {
+    private Table buildTable(List<TlsKeyFiles> files) {
         Map<String, SslContext> names = new HashMap<>();
         SslContext defaultContext = null;
-        for (TlsKeys keys : files) {
+        for (TlsKeyFiles keys : files) {
             Entry entry = entries.get(keys);
             SslContext context = entry == null ? null : entry.context;
             if (entry != null && context != null) {

@@ -1,7 +1,7 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.head.base.TlsKeys;
-import io.mainstay.head.base.TlsPair;
+import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.platform.OperatorFile;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -54,7 +54,7 @@ final class UpstreamTlsContextCache {
                 builder.trustManager(trustedCertificates(caFile));
             }
             if (!certificate.isEmpty()) {
-                TlsPair pair = readKeyPair(certificate);
+                TlsKeyMaterial pair = readKeyPair(certificate);
                 builder.keyManager(pair.key(), pair.chain());
             }
             cached = new CachedContext(builder.build(), stamp);
@@ -75,7 +75,7 @@ final class UpstreamTlsContextCache {
 
     private String stamp(String certificate) {
         String stamp = caFile == null ? "" : new OperatorFile(caFile).changeStamp();
-        TlsKeys files = certificate.isEmpty() ? null : files(certificate);
+        TlsKeyFiles files = certificate.isEmpty() ? null : files(certificate);
         return files == null
                 ? stamp
                 : stamp
@@ -83,23 +83,23 @@ final class UpstreamTlsContextCache {
                         + new OperatorFile(files.key()).changeStamp();
     }
 
-    private @Nullable TlsKeys files(String certificate) {
+    private @Nullable TlsKeyFiles files(String certificate) {
         return certificateDirectory == null
                 ? null
-                : new TlsKeys(
+                : new TlsKeyFiles(
                         certificateDirectory.resolve(certificate + ".crt"),
                         certificateDirectory.resolve(certificate + ".key"));
     }
 
-    private TlsPair readKeyPair(String certificate) throws IOException {
+    private TlsKeyMaterial readKeyPair(String certificate) throws IOException {
         String key = GatewayHeadFactory.SERVICE_CERTIFICATES.key();
-        TlsKeys files = files(certificate);
+        TlsKeyFiles files = files(certificate);
         if (files == null) {
             throw new IOException("no " + key + " is set");
         }
         try {
-            return TlsPair.read(key, key, files);
-        } catch (TlsPair.Unusable unusable) {
+            return TlsKeyMaterial.read(key, key, files);
+        } catch (TlsKeyMaterial.InvalidFileException unusable) {
             throw new IOException(unusable.getMessage(), unusable);
         }
     }
@@ -115,8 +115,8 @@ final class UpstreamTlsContextCache {
                     all.addAll(Arrays.asList(trustManager.getAcceptedIssuers()));
                 }
             }
-            all.addAll(TlsPair.certificates(GatewayHeadFactory.SERVICE_CA.key(), caFile));
-        } catch (TlsPair.Unusable unusable) {
+            all.addAll(TlsKeyMaterial.readCertificates(GatewayHeadFactory.SERVICE_CA.key(), caFile));
+        } catch (TlsKeyMaterial.InvalidFileException unusable) {
             LOG.error("{}", unusable.getMessage());
         } catch (GeneralSecurityException e) {
             throw new IOException(e);

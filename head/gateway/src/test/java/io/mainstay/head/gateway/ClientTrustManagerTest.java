@@ -3,8 +3,8 @@ package io.mainstay.head.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.head.base.TlsKeys;
-import io.mainstay.head.base.TlsPair;
+import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsKeyMaterial;
 import io.netty.handler.ssl.SslContext;
 
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ class ClientTrustManagerTest {
         assertThatThrownBy(() -> check(authority, revoked, bob))
                 .isInstanceOf(CertificateException.class);
         SniCertificateStore port =
-                new SniCertificateStore(new TlsKeys(authority, keys.key("ann")), null, authority, revoked);
+                new SniCertificateStore(new TlsKeyFiles(authority, keys.key("ann")), null, authority, revoked);
         SslContext before = port.map("localhost");
         assertThat(port.reload()).isFalse();
 
@@ -44,7 +44,7 @@ class ClientTrustManagerTest {
 
         keys.revoke("bob", "2", revoked);
         assertThatThrownBy(() -> check(authority, revoked, ann))
-                .isInstanceOf(TlsPair.Unusable.class)
+                .isInstanceOf(TlsKeyMaterial.InvalidFileException.class)
                 .hasMessageStartingWith("gateway-tls.client-revoked: ")
                 .hasMessageEndingWith("holds a list of CN=bob, which is no authority here");
     }

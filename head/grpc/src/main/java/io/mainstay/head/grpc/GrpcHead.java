@@ -36,18 +36,18 @@ public final class GrpcHead implements Head {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcHead.class);
 
     /// Tells of each connection that failed, with a stack trace. Held here, as its settings go with it otherwise.
-    private static final java.util.logging.Logger TRANSPORTS =
+    private static final java.util.logging.Logger TRANSPORT_LOG =
             java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
 
     static {
-        TRANSPORTS.setFilter(
-                told -> {
-                    Throwable why = told.getThrown();
+        TRANSPORT_LOG.setFilter(
+                logRecord -> {
+                    Throwable cause = logRecord.getThrown();
                     LOG.info(
                             "Closed a connection of the streaming protocol: {}",
-                            why instanceof Http2Exception
+                            cause instanceof Http2Exception
                                     ? "what came is not HTTP/2, or breaks its rules"
-                                    : why == null ? "" : why.getClass().getSimpleName());
+                                    : cause == null ? "" : cause.getClass().getSimpleName());
                     return false;
                 });
     }
@@ -62,13 +62,13 @@ public final class GrpcHead implements Head {
     private final GrpcHeadConfig config;
     private final Server server;
     private final Handle ticker;
-    private final OpenStreams open;
+    private final OpenRegistryStreams openStreams;
 
-    private GrpcHead(GrpcHeadConfig config, Server server, Handle ticker, OpenStreams open) {
+    private GrpcHead(GrpcHeadConfig config, Server server, Handle ticker, OpenRegistryStreams openStreams) {
         this.config = config;
         this.server = server;
         this.ticker = ticker;
-        this.open = open;
+        this.openStreams = openStreams;
     }
 
     /// Listens; returns when clients are served.
@@ -83,11 +83,11 @@ public final class GrpcHead implements Head {
             Authenticator authenticator,
             Platform platform)
             throws PortUnavailableException {
-        PendingHellos pending = new PendingHellos(platform.clock());
-        OpenStreams open = new OpenStreams();
-        RegistryStream.Shared shared =
-                new RegistryStream.Shared(
-                        config, registry, sessions, push, authenticator, pending, open);
+        HelloTimeoutTracker pending = new HelloTimeoutTracker(platform.clock());
+        OpenRegistryStreams openStreams = new OpenRegistryStreams();
+        RegistryStream.Context shared =
+                new RegistryStream.Context(
+                        config, registry, sessions, push, authenticator, pending, openStreams);
         ServerCallHandler<ClientFrame, byte[]> handler =
                 new ServerCallHandler<>() {
                     @Override
@@ -95,24 +95,24 @@ public final class GrpcHead implements Head {
                             ServerCall<ClientFrame, byte[]> call, Metadata headers) {
                         call.sendHeaders(new Metadata());
                         RegistryStream stream = new RegistryStream(shared, call, headers);
-                        pending.opened(stream);
+                        pending.add(stream);
                         return stream;
                     }
                 };
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(new InetSocketAddress(config.host(), config.port()))
                         .directExecutor()
-                        .maxInboundMessageSize(GrpcLimits.FRAME_BYTES)
-                        .maxInboundMetadataSize(GrpcLimits.METADATA_BYTES)
-                        .maxConcurrentCallsPerConnection(GrpcLimits.CALLS_PER_CONNECTION)
+                        .maxInboundMessageSize(GrpcLimits.MAX_FRAME_BYTES)
+                        .maxInboundMetadataSize(GrpcLimits.MAX_METADATA_BYTES)
+                        .maxConcurrentCallsPerConnection(GrpcLimits.MAX_CALLS_PER_CONNECTION)
                         .permitKeepAliveTime(1, TimeUnit.SECONDS)
                         .permitKeepAliveWithoutCalls(false)
                         .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(PING_SECONDS / 2, TimeUnit.SECONDS)
                         .handshakeTimeout(10, TimeUnit.SECONDS)
                         .addService(
-                                ServerServiceDefinition.builder(RegistryMethod.SERVICE)
-                                        .addMethod(RegistryMethod.CONNECT, handler)
+                                ServerServiceDefinition.builder(RegistryMethodDescriptor.SERVICE)
+                                        .addMethod(RegistryMethodDescriptor.CONNECT, handler)
                                         .build());
         Server server;
         try {
@@ -123,10 +123,10 @@ public final class GrpcHead implements Head {
                                 .build());
             }
             server = builder.build().start();
-        } catch (SSLException | IllegalArgumentException unusable) {
-            throw unavailable(config, unusable);
-        } catch (IOException taken) {
-            throw unavailable(config, taken.getCause() == null ? taken : taken.getCause());
+        } catch (SSLException | IllegalArgumentException invalid) {
+            throw unavailable(config, invalid);
+        } catch (IOException bindFailure) {
+            throw unavailable(config, bindFailure.getCause() == null ? bindFailure : bindFailure.getCause());
         }
         Handle ticker =
                 platform.threads()
@@ -135,10 +135,10 @@ public final class GrpcHead implements Head {
                                 TICK,
                                 () -> {
                                     pending.tick();
-                                    open.tick();
+                                    openStreams.tick();
                                     sessions.tick();
                                 });
-        return new GrpcHead(config, server, ticker, open);
+        return new GrpcHead(config, server, ticker, openStreams);
     }
 
     private static PortUnavailableException unavailable(GrpcHeadConfig config, Throwable cause) {
@@ -158,7 +158,7 @@ public final class GrpcHead implements Head {
 
     /// Streams that are open now.
     public int streams() {
-        return open.count();
+        return openStreams.count();
     }
 
     /// Takes no more streams and ends those there are. Idempotent.

@@ -7,7 +7,7 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.PortAuthenticator;
-import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.service.RegistryService;
@@ -39,7 +39,7 @@ public final class GrpcHeadFactory implements HeadFactory {
                         services.get(RegistryService.class)::evict,
                         context.platform().clock(),
                         MAX_SESSIONS);
-        TlsKeys tls = context.tls();
+        TlsKeyFiles tls = context.tls();
         GrpcHead head =
                 GrpcHead.start(
                         new GrpcHeadConfig(

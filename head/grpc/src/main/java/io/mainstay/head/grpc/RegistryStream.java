@@ -5,9 +5,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Credentials;
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.base.Verdict;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.AuthResult;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ClientOrigin;
@@ -54,46 +54,46 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
     ///
     /// @param pending streams that have not said hello
     /// @param open those that were let in
-    record Shared(
+    record Context(
             GrpcHeadConfig config,
             ServiceRegistry registry,
             RegistrySessionManager sessions,
             PushEngine push,
             Authenticator authenticator,
-            PendingHellos pending,
-            OpenStreams open) {}
+            HelloTimeoutTracker pendingHellos,
+            OpenRegistryStreams openStreams) {}
 
-    private final Shared shared;
+    private final Context context;
     private final ServerCall<ClientFrame, byte[]> call;
-    private final StreamRights rights;
+    private final RegistryStreamAuthorizer authorizer;
     private final ClientOrigin origin;
     private final Map<String, PushSubscription> subscriptions = new HashMap<>();
     private @Nullable RegistrySession session;
     private volatile boolean mayRegister;
     private boolean sameCluster;
-    private String who = "a client";
+    private String clientName = "a client";
 
     /// Guarded by this: the call takes no two messages at a time, and none after its end.
     private boolean closed;
 
-    RegistryStream(Shared shared, ServerCall<ClientFrame, byte[]> call, Metadata headers) {
-        this.shared = shared;
+    RegistryStream(Context context, ServerCall<ClientFrame, byte[]> call, Metadata headers) {
+        this.context = context;
         this.call = call;
         this.origin =
                 ClientOrigin.of(
                         address(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
                         address(call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR)));
-        this.rights =
-                new StreamRights(
-                        shared.authenticator(),
-                        Credentials.parse(headers.get(AUTHORIZATION)),
+        this.authorizer =
+                new RegistryStreamAuthorizer(
+                        context.authenticator(),
+                        AuthCredentials.parse(headers.get(AUTHORIZATION)),
                         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
         call.request(1);
     }
 
     private static @Nullable String address(@Nullable SocketAddress socket) {
-        return socket instanceof InetSocketAddress known && known.getAddress() != null
-                ? known.getAddress().getHostAddress()
+        return socket instanceof InetSocketAddress knownRevision && knownRevision.getAddress() != null
+                ? knownRevision.getAddress().getHostAddress()
                 : null;
     }
 
@@ -104,43 +104,43 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
 
     @Override
     public void onMessage(ClientFrame frame) {
-        RegistrySession present = session;
-        if (present == null) {
-            greet(frame);
+        RegistrySession current = session;
+        if (current == null) {
+            handleHello(frame);
             return;
         }
         try {
-            List<InstanceKey> lost = present.renew();
+            List<InstanceKey> lost = current.renew();
             if (!lost.isEmpty()) {
-                send(Frames.lost(lost));
+                send(RegistryFrameMapper.lost(lost));
             }
-            take(present, frame);
-        } catch (RefusedException refused) {
-            end(refused.status());
+            handleFrame(current, frame);
+        } catch (FrameRejectedException rejected) {
+            close(rejected.status());
             return;
         }
         call.request(1);
     }
 
-    private void take(RegistrySession present, ClientFrame frame) throws RefusedException {
+    private void handleFrame(RegistrySession current, ClientFrame frame) throws FrameRejectedException {
         switch (frame.getFrameCase()) {
             case BEAT -> {
                 if (frame.getBeat().getAnswer()) {
-                    send(Frames.BEAT);
+                    send(RegistryFrameMapper.HEARTBEAT);
                 }
             }
-            case REGISTER -> register(present, frame);
+            case REGISTER -> register(current, frame);
             case CANCEL -> {
-                needsRegister();
+                requireRegisterPermission();
                 InstanceKey key =
-                        Frames.key(
-                                present,
+                        RegistryFrameMapper.key(
+                                current,
                                 frame.getCancel().getService(),
                                 frame.getCancel().getInstanceId());
-                present.cancel(key, answering(frame.getCancel().getRequestId()));
+                current.cancel(key, responder(frame.getCancel().getRequestId()));
             }
-            case DRAIN -> present.drain(answering(frame.getDrain().getRequestId()));
-            case SUBSCRIBE -> subscribe(present, frame.getSubscribe());
+            case DRAIN -> current.drain(responder(frame.getDrain().getRequestId()));
+            case SUBSCRIBE -> subscribe(current, frame.getSubscribe());
             case UNSUBSCRIBE -> {
                 PushSubscription old = subscriptions.remove(upper(frame.getUnsubscribe().getService()));
                 if (old != null) {
@@ -149,90 +149,90 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
             }
             case LIST_SERVICES ->
                     send(
-                            Frames.services(
+                            RegistryFrameMapper.services(
                                     frame.getListServices().getRequestId(),
-                                    shared.registry()
-                                            .view(present.namespace())
+                                    context.registry()
+                                            .view(current.namespace())
                                             .services()
                                             .keySet()));
             case HELLO ->
-                    throw new RefusedException(
+                    throw new FrameRejectedException(
                             Status.INVALID_ARGUMENT, "Hello is the first frame and no other.");
             case FRAME_NOT_SET ->
-                    throw new RefusedException(
+                    throw new FrameRejectedException(
                             Status.INVALID_ARGUMENT,
                             "A frame is empty or of a kind that this node does not know.");
         }
     }
 
-    private void register(RegistrySession present, ClientFrame frame) throws RefusedException {
-        needsRegister();
+    private void register(RegistrySession current, ClientFrame frame) throws FrameRejectedException {
+        requireRegisterPermission();
         long requestId = frame.getRegister().getRequestId();
-        InstanceRegistration registration = Frames.registration(present, frame.getRegister().getInstance());
-        if (!present.hasRoomFor(registration.key(), GrpcLimits.INSTANCES)) {
+        InstanceRegistration registration = RegistryFrameMapper.registration(current, frame.getRegister().getInstance());
+        if (!current.hasRoomFor(registration.key(), GrpcLimits.MAX_INSTANCES)) {
             send(
-                    Frames.result(
+                    RegistryFrameMapper.result(
                             requestId,
                             new ChangeOutcome.Rejected(
                                     ChangeOutcome.Reason.LIMIT,
                                     "A process registers at most %d instances."
-                                            .formatted(GrpcLimits.INSTANCES))));
+                                            .formatted(GrpcLimits.MAX_INSTANCES))));
             return;
         }
-        present.register(registration, answering(requestId));
+        current.register(registration, responder(requestId));
     }
 
-    private void needsRegister() throws RefusedException {
+    private void requireRegisterPermission() throws FrameRejectedException {
         if (!mayRegister) {
-            throw new RefusedException(
+            throw new FrameRejectedException(
                     Status.PERMISSION_DENIED,
                     "The user of these credentials may only read; ADMIN, OPERATOR and SERVICE may register.");
         }
     }
 
-    private java.util.function.Consumer<ChangeOutcome> answering(long requestId) {
-        return outcome -> send(Frames.result(requestId, outcome));
+    private java.util.function.Consumer<ChangeOutcome> responder(long requestId) {
+        return outcome -> send(RegistryFrameMapper.result(requestId, outcome));
     }
 
-    private void subscribe(RegistrySession present, Subscribe wanted) throws RefusedException {
-        String service = upper(wanted.getService());
+    private void subscribe(RegistrySession current, Subscribe request) throws FrameRejectedException {
+        String service = upper(request.getService());
         if (service.isBlank() || service.length() > 256) {
-            throw new RefusedException(
+            throw new FrameRejectedException(
                     Status.INVALID_ARGUMENT, "A service has a name of 1 to 256 characters.");
         }
         InstanceSelector selector =
                 InstanceSelector.of(
-                        wanted.getSelector().getZonesList(), wanted.getSelector().getLabelsMap());
-        String objection = selector.validate();
-        if (objection != null) {
-            throw new RefusedException(Status.INVALID_ARGUMENT, objection);
+                        request.getSelector().getZonesList(), request.getSelector().getLabelsMap());
+        String error = selector.validate();
+        if (error != null) {
+            throw new FrameRejectedException(Status.INVALID_ARGUMENT, error);
         }
-        PushSubscription held = subscriptions.get(service);
-        if (held != null) {
-            if (!held.select(selector)) {
+        PushSubscription existing = subscriptions.get(service);
+        if (existing != null) {
+            if (!existing.select(selector)) {
                 throw tooManySelectors(service);
             }
             return;
         }
-        if (subscriptions.size() >= GrpcLimits.SUBSCRIPTIONS) {
-            throw new RefusedException(
+        if (subscriptions.size() >= GrpcLimits.MAX_SUBSCRIPTIONS) {
+            throw new FrameRejectedException(
                     Status.RESOURCE_EXHAUSTED,
                     "A stream subscribes to at most %d services."
-                            .formatted(GrpcLimits.SUBSCRIPTIONS));
+                            .formatted(GrpcLimits.MAX_SUBSCRIPTIONS));
         }
-        long known = sameCluster ? wanted.getKnownRevision() : 0;
-        PushSubscription made =
-                shared.push()
+        long knownRevision = sameCluster ? request.getKnownRevision() : 0;
+        PushSubscription created =
+                context.push()
                         .subscribe(
-                                present.namespace(), service, selector, known, who, new Pushes());
-        if (made == null) {
+                                current.namespace(), service, selector, knownRevision, clientName, new StreamSubscriber());
+        if (created == null) {
             throw tooManySelectors(service);
         }
-        subscriptions.put(service, made);
+        subscriptions.put(service, created);
     }
 
-    private static RefusedException tooManySelectors(String service) {
-        return new RefusedException(
+    private static FrameRejectedException tooManySelectors(String service) {
+        return new FrameRejectedException(
                 Status.RESOURCE_EXHAUSTED,
                 "The service %s has subscribers with %d different selectors, the most that a node takes."
                         .formatted(service, PushEngine.MAX_SELECTORS));
@@ -242,88 +242,88 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         return service.toUpperCase(Locale.ROOT);
     }
 
-    private void greet(ClientFrame frame) {
+    private void handleHello(ClientFrame frame) {
         if (frame.getFrameCase() != ClientFrame.FrameCase.HELLO) {
-            end(Status.INVALID_ARGUMENT.withDescription("The first frame is Hello."));
+            close(Status.INVALID_ARGUMENT.withDescription("The first frame is Hello."));
             return;
         }
         Hello hello = frame.getHello();
         // No further frame is asked for until this is decided.
-        rights.ask(verdict -> admit(hello, verdict));
+        authorizer.authenticate(verdict -> onAuthenticated(hello, verdict));
     }
 
     /// On the event loop, or on the thread that hashed the password: nothing else runs for this stream then.
-    private void admit(Hello hello, Verdict verdict) {
+    private void onAuthenticated(Hello hello, AuthResult verdict) {
         switch (verdict) {
-            case Verdict.Granted(Principal principal) -> {
+            case AuthResult.Granted(ClientPrincipal principal) -> {
                 try {
-                    welcome(hello, principal);
+                    openSession(hello, principal);
                     call.request(1);
-                } catch (RefusedException refused) {
-                    end(refused.status());
+                } catch (FrameRejectedException rejected) {
+                    close(rejected.status());
                 }
             }
-            case Verdict.Denied denied ->
-                    end(
+            case AuthResult.Denied denied ->
+                    close(
                             Status.UNAUTHENTICATED.withDescription(
                                     "This node has users: send the credentials of one as metadata 'authorization'."));
-            case Verdict.Unsure unsure -> busy();
-            case Verdict.Unavailable unavailable -> busy();
+            case AuthResult.NeedsFullCheck unsure -> closeAsBusy();
+            case AuthResult.Unavailable unavailable -> closeAsBusy();
         }
     }
 
-    private void busy() {
-        end(Status.UNAVAILABLE.withDescription("Too many passwords are being checked; try again."));
+    private void closeAsBusy() {
+        close(Status.UNAVAILABLE.withDescription("Too many passwords are being checked; try again."));
     }
 
-    private void welcome(Hello hello, Principal principal) throws RefusedException {
-        Greeting greeting = Greeting.of(hello);
-        if (!principal.reaches(greeting.namespace())) {
-            throw new RefusedException(
-                    Status.PERMISSION_DENIED, boundElsewhere(principal, greeting.namespace()));
+    private void openSession(Hello hello, ClientPrincipal principal) throws FrameRejectedException {
+        ValidatedHello validated = ValidatedHello.of(hello);
+        if (!principal.canAccess(validated.namespace())) {
+            throw new FrameRejectedException(
+                    Status.PERMISSION_DENIED, wrongNamespaceMessage(principal, validated.namespace()));
         }
-        if (!StreamRights.mayConnect(principal)) {
-            throw new RefusedException(Status.PERMISSION_DENIED, onlyMessaging(principal));
+        if (!RegistryStreamAuthorizer.mayConnect(principal)) {
+            throw new FrameRejectedException(Status.PERMISSION_DENIED, messagingOnlyMessage(principal));
         }
-        mayRegister = StreamRights.mayRegister(principal);
-        sameCluster = hello.getClusterId().equals(shared.config().clusterId());
-        who = greeting.shown();
+        mayRegister = RegistryStreamAuthorizer.mayRegister(principal);
+        sameCluster = hello.getClusterId().equals(context.config().clusterId());
+        clientName = validated.displayName();
         RegistrySession resumed =
                 // Whoever may register no more gets nothing back that would be renewed.
                 hello.hasResume() && mayRegister
-                        ? shared.sessions()
+                        ? context.sessions()
                                 .resume(
                                         hello.getResume().getId(),
                                         hello.getResume().getSecret(),
                                         principal.name(),
-                                        greeting.namespace(),
+                                        validated.namespace(),
                                         this)
                                 .orElse(null)
                         : null;
         RegistrySession opened =
                 resumed != null
                         ? resumed
-                        : shared.sessions()
+                        : context.sessions()
                                 .open(
-                                        greeting.clientId(),
-                                        greeting.namespace(),
+                                        validated.clientId(),
+                                        validated.namespace(),
                                         principal.name(),
-                                        greeting.terms(),
+                                        validated.terms(),
                                         this);
         if (opened == null) {
-            throw new RefusedException(
+            throw new FrameRejectedException(
                     Status.RESOURCE_EXHAUSTED,
                     "This node has %d clients, the most it takes."
-                            .formatted(shared.sessions().count()));
+                            .formatted(context.sessions().count()));
         }
         session = opened;
         List<InstanceKey> lost = opened.renew();
-        shared.pending().said(this);
-        shared.open().entered(this);
+        context.pendingHellos().remove(this);
+        context.openStreams().add(this);
         if (isClosed()) {
             // The client left while its password was hashed: its end was told before there was a
             // session.
-            over();
+            cleanUp();
             return;
         }
         send(
@@ -335,8 +335,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
                                                         .setId(opened.id())
                                                         .setSecret(opened.secret()))
                                         .setResumed(resumed != null)
-                                        .setClusterId(shared.config().clusterId())
-                                        .setNodeId(shared.config().nodeId())
+                                        .setClusterId(context.config().clusterId())
+                                        .setNodeId(context.config().nodeId())
                                         .setBeatIntervalMs(opened.terms().lease().intervalMs())
                                         .setLeaseMs(opened.terms().lease().durationMs())
                                         .setGraceMs(opened.terms().graceMs()))
@@ -344,55 +344,55 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
                         .toByteArray());
         // The connection came back in its grace, but the lease had ended by then.
         if (!lost.isEmpty()) {
-            send(Frames.lost(lost));
+            send(RegistryFrameMapper.lost(lost));
         }
     }
 
-    private static String boundElsewhere(Principal principal, String namespace) {
+    private static String wrongNamespaceMessage(ClientPrincipal principal, String namespace) {
         return "The user %s is bound to %s and has no part in the namespace %s."
-                .formatted(principal.shown(), String.join(", ", principal.namespaces()), namespace);
+                .formatted(principal.displayName(), String.join(", ", principal.namespaces()), namespace);
     }
 
-    private static String onlyMessaging(Principal principal) {
+    private static String messagingOnlyMessage(ClientPrincipal principal) {
         return "The user %s is a %s and may use messaging only."
-                .formatted(principal.shown(), principal.role());
+                .formatted(principal.displayName(), principal.role());
     }
 
     /// Ends the stream if its user would not be let in any more, or may register no more. The head's ticker calls it.
-    void askAgain() {
-        rights.askAgain(
+    void reauthenticate() {
+        authorizer.reauthenticateIfChanged(
                 verdict -> {
                     switch (verdict) {
-                        case Verdict.Granted(Principal principal) -> stillGranted(principal);
-                        case Verdict.Denied denied ->
-                                end(
+                        case AuthResult.Granted(ClientPrincipal principal) -> recheckPermissions(principal);
+                        case AuthResult.Denied denied ->
+                                close(
                                         Status.UNAUTHENTICATED.withDescription(
                                                 "The credentials of this stream are not good any more."));
                         // The next tick asks again.
-                        case Verdict.Unsure unsure -> {}
-                        case Verdict.Unavailable unavailable -> {}
+                        case AuthResult.NeedsFullCheck unsure -> {}
+                        case AuthResult.Unavailable unavailable -> {}
                     }
                 });
     }
 
-    private void stillGranted(Principal principal) {
-        RegistrySession present = session;
-        if (present == null) {
+    private void recheckPermissions(ClientPrincipal principal) {
+        RegistrySession current = session;
+        if (current == null) {
             return;
         }
-        boolean mayNow = StreamRights.mayRegister(principal);
-        if (!StreamRights.mayConnect(principal)) {
-            end(Status.PERMISSION_DENIED.withDescription(onlyMessaging(principal)));
-        } else if (!principal.reaches(present.namespace())) {
-            end(
+        boolean mayRegisterNow = RegistryStreamAuthorizer.mayRegister(principal);
+        if (!RegistryStreamAuthorizer.mayConnect(principal)) {
+            close(Status.PERMISSION_DENIED.withDescription(messagingOnlyMessage(principal)));
+        } else if (!principal.canAccess(current.namespace())) {
+            close(
                     Status.PERMISSION_DENIED.withDescription(
-                            boundElsewhere(principal, present.namespace())));
-        } else if (mayRegister && !mayNow) {
-            end(
+                            wrongNamespaceMessage(principal, current.namespace())));
+        } else if (mayRegister && !mayRegisterNow) {
+            close(
                     Status.PERMISSION_DENIED.withDescription(
-                            "The user %s may only read from now on.".formatted(principal.shown())));
+                            "The user %s may only read from now on.".formatted(principal.displayName())));
         } else {
-            mayRegister = mayNow;
+            mayRegister = mayRegisterNow;
         }
     }
 
@@ -404,53 +404,53 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
     /// The client has said all it will say: it goes.
     @Override
     public void onHalfClose() {
-        end(Status.OK);
-        over();
+        close(Status.OK);
+        cleanUp();
     }
 
     @Override
     public void onCancel() {
-        over();
+        cleanUp();
     }
 
     @Override
     public void onComplete() {
-        over();
+        cleanUp();
     }
 
-    private void over() {
+    private void cleanUp() {
         synchronized (this) {
             closed = true;
         }
-        shared.pending().said(this);
-        shared.open().left(this);
+        context.pendingHellos().remove(this);
+        context.openStreams().remove(this);
         subscriptions.values().forEach(PushSubscription::close);
         subscriptions.clear();
-        RegistrySession present = session;
-        if (present != null) {
-            present.onDisconnected(this);
+        RegistrySession current = session;
+        if (current != null) {
+            current.onDisconnected(this);
         }
     }
 
     @Override
     public void onReplaced() {
-        end(Status.ABORTED.withDescription("The client came back over another connection."));
+        close(Status.ABORTED.withDescription("The client came back over another connection."));
     }
 
     /// Ends a stream that has not said hello in time.
-    void tooSlow() {
-        end(
+    void onHelloTimeout() {
+        close(
                 Status.DEADLINE_EXCEEDED.withDescription(
-                        "Hello did not come within %d s.".formatted(GrpcLimits.HELLO_MS / 1_000)));
+                        "Hello did not come within %d s.".formatted(GrpcLimits.HELLO_TIMEOUT_MS / 1_000)));
     }
 
-    private synchronized void end(Status status) {
+    private synchronized void close(Status status) {
         if (closed) {
             return;
         }
         closed = true;
         if (!status.isOk()) {
-            LOG.info("Ended the stream of {}: {}", who, status.getDescription());
+            LOG.info("Ended the stream of {}: {}", clientName, status.getDescription());
         }
         call.close(status, new Metadata());
     }
@@ -466,7 +466,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
     }
 
     /// This stream as a subscriber of one service.
-    private final class Pushes implements PushSubscriber {
+    private final class StreamSubscriber implements PushSubscriber {
         @Override
         public boolean isReady() {
             return call.isReady();
@@ -474,7 +474,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
 
         @Override
         public int push(ServiceDelta delta) {
-            byte[] frame = delta.encoded(Frames::update);
+            byte[] frame = delta.encoded(RegistryFrameMapper::update);
             send(frame);
             return frame.length;
         }

@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 
 class RegistryStreamTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir private Path directory;
     private GrpcFixture node;
@@ -49,31 +49,31 @@ class RegistryStreamTest {
         node.close();
     }
 
-    private GrpcClient client() {
-        return new GrpcClient(node.port());
+    private GrpcRegistryTestClient client() {
+        return new GrpcRegistryTestClient(node.port());
     }
 
-    private boolean isThere(String service, String id) {
+    private boolean isRegistered(String service, String id) {
         var view = node.registry.view("default").service(service);
         return view != null
                 && view.instances().stream().anyMatch(one -> one.key().instanceId().equals(id));
     }
 
     @Test
-    void whatOneRegistersTheOtherIsToldInDeltas() throws Exception {
-        try (GrpcClient owner = client();
-                GrpcClient watcher = client()) {
+    void registrationsArePushedToSubscribersAsDeltas() throws Exception {
+        try (GrpcRegistryTestClient owner = client();
+                GrpcRegistryTestClient watcher = client()) {
             owner.hello("owner");
             watcher.hello("watcher");
             watcher.subscribe("orders", 0);
             assertThat(watcher.update().getFull()).isTrue();
             assertThat(watcher.instances).isEmpty();
             assertThat(owner.register("orders", "a").getCode()).isEqualTo(Result.Code.DONE);
-            watcher.until(all -> all.containsKey("a"));
+            watcher.awaitInstances(all -> all.containsKey("a"));
             for (int i = 0; i < 20; i++) {
                 owner.register("orders", "i" + i);
             }
-            watcher.until(all -> all.size() == 21);
+            watcher.awaitInstances(all -> all.size() == 21);
             owner.send(
                     ClientFrame.newBuilder()
                             .setCancel(
@@ -98,10 +98,10 @@ class RegistryStreamTest {
     }
 
     @Test
-    void aConnectionThatIsGoneIsDeathAfterTheGraceAndComingBackInTimeIsNot() throws Exception {
+    void disconnectEvictsAfterGracePeriodUnlessClientResumes() throws Exception {
         Welcome first;
         long revision;
-        try (GrpcClient owner = client()) {
+        try (GrpcRegistryTestClient owner = client()) {
             first = owner.hello(Hello.newBuilder().setClientId("owner").setGraceMs(60_000));
             owner.register("orders", "a");
             owner.subscribe("orders", 0);
@@ -113,14 +113,14 @@ class RegistryStreamTest {
                         .setClientId("owner")
                         .setClusterId(first.getClusterId())
                         .setResume(first.getSession());
-        try (GrpcClient thief = client()) {
+        try (GrpcRegistryTestClient thief = client()) {
             SessionKey guessed = first.getSession().toBuilder().setSecret("guessed").build();
             assertThat(
                             thief.hello(Hello.newBuilder().setClientId("owner").setResume(guessed))
                                     .getResumed())
                     .isFalse();
         }
-        try (GrpcClient back = client()) {
+        try (GrpcRegistryTestClient back = client()) {
             Welcome second = back.hello(again);
             assertThat(second.getResumed()).isTrue();
             assertThat(second.getGraceMs()).isEqualTo(60_000);
@@ -129,43 +129,43 @@ class RegistryStreamTest {
             Update standing = back.update();
             assertThat(standing.getFull()).isFalse();
             assertThat(standing.getPutList()).isEmpty();
-            assertThat(isThere("ORDERS", "a")).isTrue();
+            assertThat(isRegistered("ORDERS", "a")).isTrue();
         }
-        try (GrpcClient short2 = client();
-                GrpcClient watcher = client()) {
+        try (GrpcRegistryTestClient short2 = client();
+                GrpcRegistryTestClient watcher = client()) {
             short2.hello(Hello.newBuilder().setClientId("other").setGraceMs(0));
             short2.register("orders", "b");
             watcher.hello("watcher");
             watcher.subscribe("orders", 0);
-            watcher.until(all -> all.containsKey("b"));
+            watcher.awaitInstances(all -> all.containsKey("b"));
             short2.close();
-            watcher.until(all -> !all.containsKey("b"));
+            watcher.awaitInstances(all -> !all.containsKey("b"));
             assertThat(watcher.instances).containsKey("a");
         }
     }
 
     @Test
-    void aDrainingProcessIsOutOfServiceAndThenGoneWithoutAGrace() throws Exception {
-        try (GrpcClient owner = client();
-                GrpcClient watcher = client()) {
+    void drainingClientIsOutOfServiceThenEvictedWithoutGracePeriod() throws Exception {
+        try (GrpcRegistryTestClient owner = client();
+                GrpcRegistryTestClient watcher = client()) {
             owner.hello(Hello.newBuilder().setClientId("owner").setGraceMs(60_000));
             owner.register("orders", "a");
             watcher.hello("watcher");
             watcher.subscribe("orders", 0);
-            watcher.until(all -> all.containsKey("a"));
+            watcher.awaitInstances(all -> all.containsKey("a"));
             owner.send(ClientFrame.newBuilder().setDrain(Drain.newBuilder().setRequestId(5)));
-            watcher.until(
+            watcher.awaitInstances(
                     all ->
                             all.get("a").getStatus()
                                     == io.mainstay.registry.v1.Status.OUT_OF_SERVICE);
             owner.halfClose();
-            watcher.until(all -> all.isEmpty());
+            watcher.awaitInstances(all -> all.isEmpty());
         }
     }
 
     @Test
-    void aDrainThatIsAnsweredIsDone() throws Exception {
-        try (GrpcClient owner = client()) {
+    void drainIsCompleteWhenAcknowledged() throws Exception {
+        try (GrpcRegistryTestClient owner = client()) {
             owner.hello("owner");
             for (int i = 0; i < 20; i++) {
                 owner.register("orders", "i" + i);
@@ -185,8 +185,8 @@ class RegistryStreamTest {
     }
 
     @Test
-    void aClientThatNamesNoLeaseHasOneOfFiveSeconds() throws Exception {
-        try (GrpcClient client = client()) {
+    void defaultLeaseIsFiveSeconds() throws Exception {
+        try (GrpcRegistryTestClient client = client()) {
             client.send(frame(Hello.newBuilder().setClientId("x")));
             assertThat(client.next(ServerFrame::hasWelcome, ServerFrame::getWelcome).getLeaseMs())
                     .isEqualTo(5_000);
@@ -194,13 +194,13 @@ class RegistryStreamTest {
     }
 
     @Test
-    void silenceEndsTheLeaseAndTheClientIsToldWhenItSpeaksAgain() throws Exception {
-        try (GrpcClient owner = client()) {
+    void expiredLeaseIsReportedOnNextFrame() throws Exception {
+        try (GrpcRegistryTestClient owner = client()) {
             owner.hello(
                     Hello.newBuilder().setClientId("owner").setBeatIntervalMs(100).setLeaseMs(300));
             owner.register("orders", "a");
-            await().atMost(PATIENCE).until(() -> !isThere("ORDERS", "a"));
-            owner.beat();
+            await().atMost(TIMEOUT).until(() -> !isRegistered("ORDERS", "a"));
+            owner.heartbeat();
             assertThat(owner.next(ServerFrame::hasLost, ServerFrame::getLost).getInstancesList())
                     .singleElement()
                     .satisfies(lost -> assertThat(lost.getInstanceId()).isEqualTo("a"));
@@ -208,11 +208,11 @@ class RegistryStreamTest {
     }
 
     @Test
-    void whatIsRegisteredInOneGoIsNotTakenForLost() throws Exception {
-        try (GrpcClient owner = client()) {
+    void pipelinedRegistrationsAreNotReportedAsLost() throws Exception {
+        try (GrpcRegistryTestClient owner = client()) {
             owner.hello("owner");
             for (int i = 0; i < 50; i++) {
-                owner.send(GrpcClient.registration("orders", "i" + i, 1_000 + i));
+                owner.send(GrpcRegistryTestClient.registration("orders", "i" + i, 1_000 + i));
             }
             for (int i = 0; i < 50; i++) {
                 ServerFrame frame = owner.next(any -> true, any -> any);
@@ -222,45 +222,45 @@ class RegistryStreamTest {
     }
 
     @Test
-    void whatIsRefusedIsNotSaidToBeLost() throws Exception {
-        try (GrpcClient owner = client()) {
+    void rejectedRegistrationIsNotReportedAsLost() throws Exception {
+        try (GrpcRegistryTestClient owner = client()) {
             owner.hello("owner");
             assertThat(owner.register("orders", "x".repeat(10_000)).getCode())
                     .isEqualTo(Result.Code.INVALID);
-            owner.beat();
+            owner.heartbeat();
             assertThat(owner.register("orders", "a").getCode()).isEqualTo(Result.Code.DONE);
-            assertThat(owner.pending(ServerFrame::hasLost)).isFalse();
+            assertThat(owner.hasPending(ServerFrame::hasLost)).isFalse();
         }
     }
 
     @Test
-    void anInstanceMayBeRegisteredMoreOftenThanAProcessMayHaveInstances() throws Exception {
-        try (GrpcClient owner = client()) {
+    void repeatedRegistrationsDoNotCountAgainstInstanceLimit() throws Exception {
+        try (GrpcRegistryTestClient owner = client()) {
             owner.hello("owner");
-            for (int i = 0; i <= GrpcLimits.INSTANCES; i++) {
+            for (int i = 0; i <= GrpcLimits.MAX_INSTANCES; i++) {
                 assertThat(owner.register("orders", "a").getCode()).isEqualTo(Result.Code.DONE);
             }
         }
     }
 
     @Test
-    void whoRegistersTheSameAgainFromANewSessionChangesNothing() throws Exception {
+    void identicalRegistrationFromNewSessionChangesNothing() throws Exception {
         long revision;
-        try (GrpcClient owner = client()) {
+        try (GrpcRegistryTestClient owner = client()) {
             owner.hello(Hello.newBuilder().setClientId("owner").setGraceMs(60_000));
             revision = owner.register("orders", "a").getRevision();
         }
-        try (GrpcClient owner = client()) {
+        try (GrpcRegistryTestClient owner = client()) {
             assertThat(owner.hello("owner").getResumed()).isFalse();
             assertThat(owner.register("orders", "a").getRevision()).isEqualTo(revision);
         }
     }
 
     @Test
-    void aClientThatDoesNotReadHarmsNobodyAndGetsOneMergedUpdate() throws Exception {
-        try (GrpcClient lazy = new GrpcClient(node.port(), "", false);
-                GrpcClient owner = client();
-                GrpcClient watcher = client()) {
+    void slowClientDoesNotAffectOthersAndGetsMergedUpdate() throws Exception {
+        try (GrpcRegistryTestClient lazy = new GrpcRegistryTestClient(node.port(), "", false);
+                GrpcRegistryTestClient owner = client();
+                GrpcRegistryTestClient watcher = client()) {
             lazy.hello("lazy");
             lazy.subscribe("orders", 0);
             owner.hello("owner");
@@ -269,18 +269,18 @@ class RegistryStreamTest {
             for (int i = 0; i < 300; i++) {
                 owner.register("orders", "i" + i + "-" + "x".repeat(900));
             }
-            watcher.until(all -> all.size() == 300);
+            watcher.awaitInstances(all -> all.size() == 300);
             lazy.read(10_000);
-            lazy.until(all -> all.size() == 300);
+            lazy.awaitInstances(all -> all.size() == 300);
         }
     }
 
     @Test
-    void aSelectorByZoneAndLabelSeesItsOwnAndAnotherOneTakesItsPlace() throws Exception {
+    void selectorFiltersByZoneAndLabelAndCanBeReplaced() throws Exception {
         Selector.Builder zoneA = Selector.newBuilder().addZones("a").putLabels("colour", "red");
-        try (GrpcClient owner = client();
-                GrpcClient watcher = client();
-                GrpcClient other = client()) {
+        try (GrpcRegistryTestClient owner = client();
+                GrpcRegistryTestClient watcher = client();
+                GrpcRegistryTestClient other = client()) {
             owner.hello("owner");
             watcher.hello("watcher");
             watcher.select("orders", 0, zoneA);
@@ -288,27 +288,27 @@ class RegistryStreamTest {
             owner.register("orders", "b", "b", Map.of("colour", "red"));
             owner.register("orders", "grey", "a", Map.of());
             owner.register("orders", "a", "a", Map.of("colour", "red"));
-            watcher.until(all -> all.containsKey("a"));
+            watcher.awaitInstances(all -> all.containsKey("a"));
             assertThat(watcher.instances).containsOnlyKeys("a");
             assertThat(watcher.instances.get("a").getLabelsMap()).containsEntry("colour", "red");
             // It is of another colour now, so it is gone for who wants red.
             owner.register("orders", "a", "a", Map.of("colour", "blue"));
-            watcher.until(all -> all.isEmpty());
+            watcher.awaitInstances(all -> all.isEmpty());
             // Metadata counts where there is no label.
             other.hello("other");
             other.select("orders", 0, Selector.newBuilder().putLabels("version", "1"));
-            other.until(all -> all.size() == 3);
+            other.awaitInstances(all -> all.size() == 3);
             watcher.select("orders", 0, Selector.newBuilder().addZones("b"));
-            watcher.until(all -> all.containsKey("b"));
+            watcher.awaitInstances(all -> all.containsKey("b"));
             assertThat(watcher.instances).containsOnlyKeys("b");
             long revision = other.revision;
             other.close();
             owner.register("orders", "late", "c", Map.of());
-            try (GrpcClient back = client()) {
+            try (GrpcRegistryTestClient back = client()) {
                 Welcome welcome = back.hello("back");
                 assertThat(welcome.getClusterId()).isNotEmpty();
                 back.select("orders", revision, Selector.newBuilder().putLabels("version", "1"));
-                back.until(all -> all.size() == 4);
+                back.awaitInstances(all -> all.size() == 4);
             }
         }
     }
@@ -319,20 +319,20 @@ class RegistryStreamTest {
         for (int i = 0; i < 101; i++) {
             zones.addZones("z" + i);
         }
-        refusedSelector("number of zones is 101; allowed are 0 to 100", zones);
-        refusedSelector(
+        assertSelectorRejected("number of zones is 101; allowed are 0 to 100", zones);
+        assertSelectorRejected(
                 "zone has 300 characters; at most 256",
                 Selector.newBuilder().addZones("z".repeat(300)));
-        refusedSelector(
+        assertSelectorRejected(
                 "size of the labels in bytes is 5001; allowed are 0 to 4096",
                 Selector.newBuilder().putLabels("x", "y".repeat(5_000)));
-        refusedSelector("control character", Selector.newBuilder().addZones("a\u0001"));
+        assertSelectorRejected("control character", Selector.newBuilder().addZones("a\u0001"));
     }
 
-    private void refusedSelector(String sentence, Selector.Builder selector) throws Exception {
-        refused(
+    private void assertSelectorRejected(String message, Selector.Builder selector) throws Exception {
+        assertRejected(
                 Status.Code.INVALID_ARGUMENT,
-                sentence,
+                message,
                 client -> {
                     client.hello("x");
                     client.select("orders", 0, selector);
@@ -340,15 +340,15 @@ class RegistryStreamTest {
     }
 
     @Test
-    void credentialsAndRolesAreThoseOfTheOtherPorts() throws Exception {
+    void credentialsAndRolesMatchOtherPorts() throws Exception {
         user("root", Role.ADMIN);
         user("shop", Role.SERVICE);
         user("eyes", Role.VIEWER);
-        try (GrpcClient nobody = client();
-                GrpcClient wrong =
-                        new GrpcClient(node.port(), basic("shop", "wrong password"), true);
-                GrpcClient shop = new GrpcClient(node.port(), basic("shop", "a password"), true);
-                GrpcClient eyes = new GrpcClient(node.port(), basic("eyes", "a password"), true)) {
+        try (GrpcRegistryTestClient nobody = client();
+                GrpcRegistryTestClient wrong =
+                        new GrpcRegistryTestClient(node.port(), basic("shop", "wrong password"), true);
+                GrpcRegistryTestClient shop = new GrpcRegistryTestClient(node.port(), basic("shop", "a password"), true);
+                GrpcRegistryTestClient eyes = new GrpcRegistryTestClient(node.port(), basic("eyes", "a password"), true)) {
             nobody.send(ClientFrame.newBuilder().setHello(Hello.newBuilder().setClientId("x")));
             assertThat(nobody.status().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
             wrong.send(ClientFrame.newBuilder().setHello(Hello.newBuilder().setClientId("x")));
@@ -357,7 +357,7 @@ class RegistryStreamTest {
             assertThat(shop.register("orders", "a").getCode()).isEqualTo(Result.Code.DONE);
             eyes.hello("eyes");
             eyes.subscribe("orders", 0);
-            eyes.until(all -> all.containsKey("a"));
+            eyes.awaitInstances(all -> all.containsKey("a"));
             eyes.send(
                     ClientFrame.newBuilder()
                             .setRegister(io.mainstay.registry.v1.Register.getDefaultInstance()));
@@ -366,9 +366,9 @@ class RegistryStreamTest {
     }
 
     @Test
-    void namespacesAreApartAndWhoIsBoundStaysInItsOwn() throws Exception {
-        try (GrpcClient a = client();
-                GrpcClient b = client()) {
+    void namespacesAreIsolatedAndRestrictionsEnforced() throws Exception {
+        try (GrpcRegistryTestClient a = client();
+                GrpcRegistryTestClient b = client()) {
             a.hello(Hello.newBuilder().setClientId("a").setNamespace("team-a"));
             b.hello(Hello.newBuilder().setClientId("b").setNamespace("team-b"));
             a.register("orders", "one");
@@ -381,8 +381,8 @@ class RegistryStreamTest {
         CompletableFuture<AccessOutcome> done = new CompletableFuture<>();
         node.access.putUser("ann", Role.SERVICE, List.of("team-a"), "a password", done::complete);
         assertThat(done.get(60, TimeUnit.SECONDS)).isInstanceOf(AccessOutcome.Done.class);
-        try (GrpcClient own = new GrpcClient(node.port(), basic("ann", "a password"), true);
-                GrpcClient other = new GrpcClient(node.port(), basic("ann", "a password"), true)) {
+        try (GrpcRegistryTestClient own = new GrpcRegistryTestClient(node.port(), basic("ann", "a password"), true);
+                GrpcRegistryTestClient other = new GrpcRegistryTestClient(node.port(), basic("ann", "a password"), true)) {
             own.hello(Hello.newBuilder().setClientId("a").setNamespace("team-a"));
             other.send(frame(Hello.newBuilder().setClientId("a").setNamespace("team-b")));
             assertThat(other.status().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
@@ -391,41 +391,41 @@ class RegistryStreamTest {
     }
 
     @Test
-    void aStreamEndsWhenItsUserWouldNotBeLetInAnyMore() throws Exception {
-        try (GrpcClient before = client()) {
+    void streamIsClosedWhenUserLosesAccess() throws Exception {
+        try (GrpcRegistryTestClient before = client()) {
             before.hello("before");
             user("root", Role.ADMIN);
-            endsWith(before, Status.Code.UNAUTHENTICATED, "not good any more");
+            assertClosedWith(before, Status.Code.UNAUTHENTICATED, "not good any more");
         }
         for (String name : List.of("removed", "password", "bound", "reader", "steady")) {
             user(name, Role.SERVICE);
         }
         String token = node.access.newToken();
-        changed(done -> node.access.putToken("steady", "ci", token, done));
-        try (GrpcClient removed = as("removed");
-                GrpcClient password = as("password");
-                GrpcClient bound = as("bound");
-                GrpcClient reader = as("reader");
-                GrpcClient steady = as("steady");
-                GrpcClient byToken = new GrpcClient(node.port(), "Bearer " + token, true)) {
-            for (GrpcClient each : List.of(removed, password, bound, steady, byToken)) {
+        applyChange(done -> node.access.putToken("steady", "ci", token, done));
+        try (GrpcRegistryTestClient removed = as("removed");
+                GrpcRegistryTestClient password = as("password");
+                GrpcRegistryTestClient bound = as("bound");
+                GrpcRegistryTestClient reader = as("reader");
+                GrpcRegistryTestClient steady = as("steady");
+                GrpcRegistryTestClient byToken = new GrpcRegistryTestClient(node.port(), "Bearer " + token, true)) {
+            for (GrpcRegistryTestClient each : List.of(removed, password, bound, steady, byToken)) {
                 each.hello("client");
             }
             Welcome reading =
                     reader.hello(Hello.newBuilder().setClientId("reader").setGraceMs(60_000));
             assertThat(reader.register("orders", "r").getCode()).isEqualTo(Result.Code.DONE);
-            changed(done -> node.access.removeUser("removed", done));
-            endsWith(removed, Status.Code.UNAUTHENTICATED, "not good any more");
-            changed(done -> node.access.changePassword("password", "another password", done));
-            endsWith(password, Status.Code.UNAUTHENTICATED, "not good any more");
-            changed(done -> node.access.changeNamespaces("bound", List.of("team-a"), done));
-            endsWith(bound, Status.Code.PERMISSION_DENIED, "bound to team-a");
-            changed(done -> node.access.changeRole("reader", Role.VIEWER, done));
-            endsWith(reader, Status.Code.PERMISSION_DENIED, "may only read from now on");
-            changed(done -> node.access.removeToken("steady", "ci", done));
-            endsWith(byToken, Status.Code.UNAUTHENTICATED, "not good any more");
+            applyChange(done -> node.access.removeUser("removed", done));
+            assertClosedWith(removed, Status.Code.UNAUTHENTICATED, "not good any more");
+            applyChange(done -> node.access.changePassword("password", "another password", done));
+            assertClosedWith(password, Status.Code.UNAUTHENTICATED, "not good any more");
+            applyChange(done -> node.access.changeNamespaces("bound", List.of("team-a"), done));
+            assertClosedWith(bound, Status.Code.PERMISSION_DENIED, "bound to team-a");
+            applyChange(done -> node.access.changeRole("reader", Role.VIEWER, done));
+            assertClosedWith(reader, Status.Code.PERMISSION_DENIED, "may only read from now on");
+            applyChange(done -> node.access.removeToken("steady", "ci", done));
+            assertClosedWith(byToken, Status.Code.UNAUTHENTICATED, "not good any more");
             // What it may do no more does not come back with its session.
-            try (GrpcClient again = as("reader")) {
+            try (GrpcRegistryTestClient again = as("reader")) {
                 Hello.Builder hello =
                         Hello.newBuilder().setClientId("reader").setResume(reading.getSession());
                 assertThat(again.hello(hello).getResumed()).isFalse();
@@ -435,17 +435,17 @@ class RegistryStreamTest {
         }
     }
 
-    private GrpcClient as(String user) {
-        return new GrpcClient(node.port(), basic(user, "a password"), true);
+    private GrpcRegistryTestClient as(String user) {
+        return new GrpcRegistryTestClient(node.port(), basic(user, "a password"), true);
     }
 
-    private static void endsWith(GrpcClient client, Status.Code code, String sentence)
+    private static void assertClosedWith(GrpcRegistryTestClient client, Status.Code code, String message)
             throws Exception {
         assertThat(client.status().getCode()).isEqualTo(code);
-        assertThat("" + client.status().getDescription()).contains(sentence);
+        assertThat("" + client.status().getDescription()).contains(message);
     }
 
-    private static void changed(Consumer<Consumer<AccessOutcome>> change) throws Exception {
+    private static void applyChange(Consumer<Consumer<AccessOutcome>> change) throws Exception {
         CompletableFuture<AccessOutcome> done = new CompletableFuture<>();
         change.accept(done::complete);
         assertThat(done.get(60, TimeUnit.SECONDS)).isInstanceOf(AccessOutcome.Done.class);
@@ -463,21 +463,21 @@ class RegistryStreamTest {
     }
 
     @Test
-    void badInputEndsItsStreamWithASentenceAndHarmsNobody() throws Exception {
-        try (GrpcClient good = client()) {
+    void badInputClosesOnlyItsStreamWithMessage() throws Exception {
+        try (GrpcRegistryTestClient good = client()) {
             good.hello("good");
             good.register("orders", "a");
-            refused(Status.Code.INVALID_ARGUMENT, "first frame", client -> client.beat());
-            refused(
+            assertRejected(Status.Code.INVALID_ARGUMENT, "first frame", client -> client.heartbeat());
+            assertRejected(
                     Status.Code.INVALID_ARGUMENT,
                     "client_id has 1 to 128",
                     client -> client.send(frame(Hello.newBuilder())));
-            refused(
+            assertRejected(
                     Status.Code.INVALID_ARGUMENT,
                     "lease_ms is 50; allowed are 1000 to",
                     client ->
                             client.send(frame(Hello.newBuilder().setClientId("x").setLeaseMs(50))));
-            refused(
+            assertRejected(
                     Status.Code.INVALID_ARGUMENT,
                     "beat_interval_ms is 4294967295",
                     client ->
@@ -486,23 +486,23 @@ class RegistryStreamTest {
                                             Hello.newBuilder()
                                                     .setClientId("x")
                                                     .setBeatIntervalMs(-1))));
-            refused(
+            assertRejected(
                     Status.Code.INVALID_ARGUMENT,
                     "kind that this node does not know",
                     client -> {
                         client.send(frame(Hello.newBuilder().setClientId("x")));
                         client.send(ClientFrame.newBuilder());
                     });
-            refused(
+            assertRejected(
                     Status.Code.RESOURCE_EXHAUSTED,
                     "at most 1000 services",
                     client -> {
                         client.send(frame(Hello.newBuilder().setClientId("x")));
-                        for (int i = 0; i <= GrpcLimits.SUBSCRIPTIONS; i++) {
+                        for (int i = 0; i <= GrpcLimits.MAX_SUBSCRIPTIONS; i++) {
                             client.subscribe("s" + i, 0);
                         }
                     });
-            try (GrpcClient large = client()) {
+            try (GrpcRegistryTestClient large = client()) {
                 large.send(frame(Hello.newBuilder().setClientId("x".repeat(600_000))));
                 // The library refuses it before this head sees it.
                 assertThat(large.status().getCode())
@@ -519,33 +519,33 @@ class RegistryStreamTest {
         return ClientFrame.newBuilder().setHello(hello);
     }
 
-    private interface Bad {
-        void send(GrpcClient client) throws Exception;
+    private interface BadInput {
+        void send(GrpcRegistryTestClient client) throws Exception;
     }
 
-    private void refused(Status.Code code, String sentence, Bad bad) throws Exception {
-        try (GrpcClient client = client()) {
+    private void assertRejected(Status.Code code, String message, BadInput bad) throws Exception {
+        try (GrpcRegistryTestClient client = client()) {
             bad.send(client);
             assertThat(client.status().getCode()).isEqualTo(code);
-            assertThat("" + client.status().getDescription()).contains(sentence);
+            assertThat("" + client.status().getDescription()).contains(message);
         }
     }
 
     @Test
-    void aNodeTakesSoManyClientsAndNoMore() throws Exception {
-        List<GrpcClient> all = new java.util.ArrayList<>();
+    void clientsPerNodeAreLimited() throws Exception {
+        List<GrpcRegistryTestClient> all = new java.util.ArrayList<>();
         try {
             for (int i = 0; i < GrpcFixture.MAX_SESSIONS; i++) {
-                GrpcClient one = client();
+                GrpcRegistryTestClient one = client();
                 all.add(one);
                 one.hello("c" + i);
             }
-            GrpcClient more = client();
+            GrpcRegistryTestClient more = client();
             all.add(more);
             more.send(frame(Hello.newBuilder().setClientId("more")));
             assertThat(more.status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         } finally {
-            for (GrpcClient one : all) {
+            for (GrpcRegistryTestClient one : all) {
                 one.close();
             }
         }

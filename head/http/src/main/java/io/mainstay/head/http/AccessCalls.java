@@ -31,9 +31,9 @@ final class AccessCalls {
     static final String USERS = "users";
 
     /// Heads that ask for credentials as soon as there are users, and are not closed by name.
-    static final List<String> CLOSED_BY_USERS = List.of("kafka", "dtm", "dtm-grpc", "seata");
+    static final List<String> HEADS_CLOSED_BY_USERS = List.of("kafka", "dtm", "dtm-grpc", "seata");
 
-    static final String ALL = "everybody on this machine";
+    static final String ANY_LOCAL_CLIENT = "everybody on this machine";
 
     private final AdminServices services;
 
@@ -41,15 +41,15 @@ final class AccessCalls {
         this.services = services;
     }
 
-    List<Route> routes() {
+    List<AdminRoute> routes() {
         return List.of(
-                new Route(HttpMethod.GET, PATH, Right.READ, this::show),
-                new Route(HttpMethod.PUT, PATH, Right.USERS, this::change));
+                new AdminRoute(HttpMethod.GET, PATH, AdminPermission.READ, this::show),
+                new AdminRoute(HttpMethod.PUT, PATH, AdminPermission.ADMINISTER, this::update));
     }
 
     /// Whether a port asks for credentials: beyond loopback each does, whatever was said, and this one behind a proxy, which makes everybody come from this
     /// machine.
-    static boolean isClosed(AdminServices services, AuthPort port) {
+    static boolean requiresAuth(AdminServices services, AuthPort port) {
         return !services.loopback()
                 || (port == AuthPort.HTTP && services.publicUrl() != null)
                 || services.access().portPolicy().closed().contains(port);
@@ -58,39 +58,39 @@ final class AccessCalls {
     /// Who may come in where, in words, by the name of the port.
     ///
     /// @param heads addresses of those that listen, by name
-    static Map<String, String> openTo(AdminServices services, @Nullable Object heads) {
-        Map<String, String> to = new LinkedHashMap<>();
+    static Map<String, String> accessByPort(AdminServices services, @Nullable Object heads) {
+        Map<String, String> accessByPort = new LinkedHashMap<>();
         for (AuthPort port : AuthPort.values()) {
-            to.put(port.externalName(), isClosed(services, port) ? USERS : ALL);
+            accessByPort.put(port.externalName(), requiresAuth(services, port) ? USERS : ANY_LOCAL_CLIENT);
         }
         boolean users = !services.loopback() || services.access().isAuthRequired();
-        to.put(MESSAGING, users ? USERS : "guest on this machine");
-        if (heads instanceof Map<?, ?> named) {
-            for (String head : CLOSED_BY_USERS) {
-                if (named.containsKey(head)) {
-                    to.put(head, services.access().isAuthRequired() ? USERS : ALL);
+        accessByPort.put(MESSAGING, users ? USERS : "guest on this machine");
+        if (heads instanceof Map<?, ?> addresses) {
+            for (String head : HEADS_CLOSED_BY_USERS) {
+                if (addresses.containsKey(head)) {
+                    accessByPort.put(head, services.access().isAuthRequired() ? USERS : ANY_LOCAL_CLIENT);
                 }
             }
         }
-        return to;
+        return accessByPort;
     }
 
     private void show(AdminRequest request) {
         AccessControl access = services.access();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("users", access.isAuthRequired());
-        fields.put("openTo", openTo(services, services.overview().get().get("addresses")));
+        fields.put("openTo", accessByPort(services, services.overview().get().get("addresses")));
         fields.put(
                 "keptOpen", access.portPolicy().keptOpen().stream().map(AuthPort::externalName).sorted().toList());
-        fields.put("clients", clients(request));
-        request.answer(200, fields);
+        fields.put("clients", unauthenticatedClients(request));
+        request.respond(200, fields);
     }
 
     /// Who came in where nobody is asked for credentials: what they send is not looked at there, so some may have good ones.
-    private List<Map<String, Object>> clients(AdminRequest request) {
+    private List<Map<String, Object>> unauthenticatedClients(AdminRequest request) {
         Map<String, Map<String, Integer>> counts = new TreeMap<>();
         for (String namespace : services.registry().namespaces()) {
-            if (!request.principal().reaches(namespace)) {
+            if (!request.principal().canAccess(namespace)) {
                 continue;
             }
             for (ServiceInstancesView service : services.registry().view(namespace).services().values()) {
@@ -99,8 +99,8 @@ final class AccessCalls {
                                 ? service.service()
                                 : namespace + "/" + service.service();
                 for (RegisteredInstance instance : service.instances()) {
-                    AuthPort port = port(instance);
-                    if (!isClosed(services, port)) {
+                    AuthPort port = portOf(instance);
+                    if (!requiresAuth(services, port)) {
                         count(counts, port.externalName(), name);
                     }
                 }
@@ -128,26 +128,26 @@ final class AccessCalls {
     }
 
     /// Somebody else beats for the instances of a streaming client.
-    private static AuthPort port(RegisteredInstance instance) {
+    private static AuthPort portOf(RegisteredInstance instance) {
         return instance.holder().equals(instance.key().instanceId()) ? AuthPort.EUREKA : AuthPort.GRPC;
     }
 
-    private void change(AdminRequest request) {
-        request.body(
+    private void update(AdminRequest request) {
+        request.readBody(
                 BODY_BYTES,
                 body -> {
-                    List<String> close = body.textList("close");
-                    List<String> open = body.textList("open");
-                    body.noOthers();
+                    List<String> close = body.stringList("close");
+                    List<String> open = body.stringList("open");
+                    body.rejectUnknownFields();
                     if ((close == null) == (open == null)) {
                         throw new BadRequestException(
                                 "body", "say either what to close or what to open", "close, open");
                     }
                     if (close != null) {
-                        List<AuthPort> ports = ports(close);
-                        services.access().closePorts(ports, done(request, "closed", ports));
+                        List<AuthPort> ports = parsePorts(close);
+                        services.access().closePorts(ports, responder(request, "closed", ports));
                     } else if (open != null) {
-                        open(request, ports(open));
+                        open(request, parsePorts(open));
                     }
                 });
     }
@@ -155,9 +155,9 @@ final class AccessCalls {
     private void open(AdminRequest request, List<AuthPort> ports) {
         boolean proxied = services.publicUrl() != null && ports.contains(AuthPort.HTTP);
         if (services.loopback() && !proxied) {
-            services.access().openPorts(ports, done(request, "open", ports));
+            services.access().openPorts(ports, responder(request, "open", ports));
         } else {
-            request.error(
+            request.respondError(
                     409,
                     "network",
                     "others can reach that port, so it asks for credentials",
@@ -165,40 +165,40 @@ final class AccessCalls {
         }
     }
 
-    private Consumer<AccessOutcome> done(AdminRequest request, String state, List<AuthPort> ports) {
-        List<String> words = ports.stream().map(AuthPort::externalName).toList();
-        return UserAnswers.done(
+    private Consumer<AccessOutcome> responder(AdminRequest request, String state, List<AuthPort> ports) {
+        List<String> names = ports.stream().map(AuthPort::externalName).toList();
+        return UserChangeResponses.responder(
                 request,
-                "ports " + String.join(", ", words) + " = " + state,
+                "ports " + String.join(", ", names) + " = " + state,
                 200,
-                Map.of(state, words));
+                Map.of(state, names));
     }
 
-    private static List<AuthPort> ports(List<String> words) throws BadRequestException {
+    private static List<AuthPort> parsePorts(List<String> names) throws BadRequestException {
         List<AuthPort> ports = new ArrayList<>();
-        for (String word : words) {
-            AuthPort port = AuthPort.of(word);
+        for (String name : names) {
+            AuthPort port = AuthPort.of(name);
             if (port == null) {
-                throw new BadRequestException("port", "there is no port '" + word + "'", names());
+                throw new BadRequestException("port", "there is no port '" + name + "'", portNames());
             }
             ports.add(port);
         }
         if (ports.isEmpty()) {
-            throw new BadRequestException("port", "no port is named", names());
+            throw new BadRequestException("port", "no port is named", portNames());
         }
         return ports;
     }
 
-    private static String names() {
+    private static String portNames() {
         return Arrays.stream(AuthPort.values()).map(AuthPort::externalName).collect(Collectors.joining(", "));
     }
 
     /// What a new user of that kind closes, for the answer that tells of it.
-    static List<String> closedByNewUser(AdminServices services) {
-        PortAuthPolicy now = services.access().portPolicy();
+    static List<String> portsClosedByNewUser(AdminServices services) {
+        PortAuthPolicy current = services.access().portPolicy();
         return services.loopback()
-                ? now.closeAll().closed().stream()
-                        .filter(port -> !now.closed().contains(port))
+                ? current.closeAll().closed().stream()
+                        .filter(port -> !current.closed().contains(port))
                         .map(AuthPort::externalName)
                         .toList()
                 : List.of();

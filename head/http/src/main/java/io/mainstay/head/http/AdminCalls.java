@@ -4,14 +4,14 @@ import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.PortAuthenticator;
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.web.AuthGate;
-import io.mainstay.head.web.HostCheck;
-import io.mainstay.head.web.PathParts;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.web.HostHeaderCheck;
+import io.mainstay.head.web.PathSegments;
 import io.mainstay.head.web.PublicUrl;
-import io.mainstay.head.web.RateBook;
+import io.mainstay.head.web.CounterRateTracker;
 import io.mainstay.head.web.RouteTable;
-import io.mainstay.head.web.RouteTable.Found;
+import io.mainstay.head.web.RouteTable.Match;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.vertx.core.Handler;
@@ -28,20 +28,20 @@ import java.util.List;
 final class AdminCalls implements Handler<HttpServerRequest> {
 
     /// Whatever it says, it says that our page sent the request.
-    private static final String CONSOLE = "X-Mainstay-Console";
+    private static final String CONSOLE_HEADER = "X-Mainstay-Console";
 
-    private static final String NEEDS_USER =
+    private static final String AUTH_REQUIRED_MESSAGE =
             "This node has users, and they alone see and change this: send the credentials of one, Basic or a token as Bearer.";
 
-    private static final String NO_GUEST =
+    private static final String GUEST_DENIED_MESSAGE =
             "The user guest enters from this machine only, and who comes through a proxy may be anywhere.";
 
     private final AdminServices services;
     private final ConsoleFiles console;
-    private final AuthGate gate;
-    private final HostCheck hosts;
-    private final Sessions sessions;
-    private final RouteTable<Route> routes;
+    private final HttpAuthGate gate;
+    private final HostHeaderCheck hosts;
+    private final ConsoleSessionStore sessions;
+    private final RouteTable<AdminRoute> routes;
     private final boolean tls;
 
     AdminCalls(
@@ -52,45 +52,45 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         this.console = console;
         this.services = services;
         this.gate =
-                new AuthGate(
+                new HttpAuthGate(
                         new PortAuthenticator(
                                 authenticator,
-                                () -> AccessCalls.isClosed(services, AuthPort.HTTP),
+                                () -> AccessCalls.requiresAuth(services, AuthPort.HTTP),
                                 true),
                         AdminCalls::challenge);
-        this.hosts = HostCheck.of(web.host(), services.loopback());
+        this.hosts = HostHeaderCheck.of(web.host(), services.loopback());
         this.sessions =
-                new Sessions(services.access(), services.clock(), web.tls(), services.publicUrl());
-        this.tls = web.tls();
-        List<Route> all = new ArrayList<>();
+                new ConsoleSessionStore(services.access(), services.clock(), web.isTls(), services.publicUrl());
+        this.tls = web.isTls();
+        List<AdminRoute> all = new ArrayList<>();
         all.addAll(new NodeCalls(services).routes());
         all.addAll(new BackupCalls(services.backup()).routes());
         all.addAll(new ClusterCalls(services.cluster()).routes());
         all.addAll(
-                new SessionCalls(services.access(), sessions, services.publicUrl() != null)
+                new ConsoleSessionCalls(services.access(), sessions, services.publicUrl() != null)
                         .routes());
-        all.addAll(new SecretCalls(services.access()).routes());
-        EventStreams events =
-                new EventStreams(
+        all.addAll(new CredentialCalls(services.access()).routes());
+        RegistryEventStreams events =
+                new RegistryEventStreams(
                         services.registry(),
-                        (principal, namespace) -> isStill(principal, namespace, services));
+                        (principal, namespace) -> isStillAuthorized(principal, namespace, services));
         all.addAll(new AccessCalls(services).routes());
         all.addAll(new RegistryCalls(services.registry(), events).routes());
         all.addAll(new SubscriberCalls(services.push()).routes());
         GlobalTransactionCoordinator transactions = services.transactions();
         all.addAll(new TransactionCalls(transactions).routes());
         all.addAll(new JobCalls(transactions == null ? null : transactions.jobs()).routes());
-        MessagingDoor messaging = new MessagingDoor(services.messaging());
+        MessagingCallSupport messaging = new MessagingCallSupport(services.messaging());
         all.addAll(
                 new UserCalls(
                                 services.access(),
                                 !services.loopback(),
                                 services.messaging(),
-                                () -> AccessCalls.closedByNewUser(services))
+                                () -> AccessCalls.portsClosedByNewUser(services))
                         .routes());
         all.addAll(TopologyCalls.routes(messaging, services.access()));
         all.addAll(new LimitCalls(services.access()).routes(messaging));
-        RateBook rates = new RateBook(services.clock());
+        CounterRateTracker rates = new CounterRateTracker(services.clock());
         all.addAll(new QueueCalls(rates).routes(messaging));
         all.addAll(MessageCalls.routes(messaging, services.alarm()));
         all.addAll(new ConnectionCalls(rates).routes(messaging));
@@ -98,181 +98,181 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         all.addAll(
                 new GatewayCalls(services.gateway(), services.registry(), services.clock())
                         .routes());
-        all.addAll(new LogCalls(services.logs(), services.groups()).routes());
-        CoordinationDoor coordination = new CoordinationDoor(services.trees());
+        all.addAll(new TopicAdminCalls(services.logs(), services.groups()).routes());
+        CoordinationRouteFactory coordination = new CoordinationRouteFactory(services.trees());
         all.addAll(new ZnodeCalls().routes(coordination));
         all.addAll(new ZnodeTransferCalls().routes(coordination));
-        all.addAll(new LockCalls().routes(coordination));
-        all.addAll(new MeetingCalls().routes(coordination));
+        all.addAll(new LockAndCounterCalls().routes(coordination));
+        all.addAll(new BarrierCalls().routes(coordination));
         all.addAll(new IdCalls().routes(coordination));
-        all.addAll(new FilterCalls().routes(coordination));
+        all.addAll(new BloomFilterCalls().routes(coordination));
         all.addAll(new CacheCalls().routes(coordination));
-        all.addAll(new ClientSessionCalls(services.serverCommands()).routes(coordination));
-        all.addAll(new ServerCommandCalls(services.serverCommands()).routes());
+        all.addAll(new CoordinationSessionCalls(services.serverCommands()).routes(coordination));
+        all.addAll(new ZooKeeperAdminServerCalls(services.serverCommands()).routes());
         this.routes = new RouteTable<>(all);
     }
 
     /// Every call there is.
-    List<Route> routes() {
+    List<AdminRoute> routes() {
         return routes.routes();
     }
 
     /// Whether somebody who was let in a while ago would be let in again.
-    private static boolean isStill(Principal principal, String namespace, AdminServices services) {
+    private static boolean isStillAuthorized(ClientPrincipal principal, String namespace, AdminServices services) {
         return principal.name().isEmpty()
-                ? !AccessCalls.isClosed(services, AuthPort.HTTP)
+                ? !AccessCalls.requiresAuth(services, AuthPort.HTTP)
                 : services.access()
                         .user(principal.name())
-                        .map(user -> new Principal(user.name(), user.role(), user.namespaces()))
-                        .filter(now -> Right.READ_NAMESPACE.isOf(now.role()))
-                        .filter(now -> Right.READ_NAMESPACE.reaches(now, namespace))
+                        .map(user -> new ClientPrincipal(user.name(), user.role(), user.namespaces()))
+                        .filter(current -> AdminPermission.READ_NAMESPACE.isGrantedTo(current.role()))
+                        .filter(current -> AdminPermission.READ_NAMESPACE.appliesIn(current, namespace))
                         .isPresent();
     }
 
     @Override
     public void handle(HttpServerRequest request) {
         String path = request.path();
-        List<String> parts = PathParts.of(path == null ? "" : path);
-        Found<Route> found = routes.find(request.method(), parts);
-        Route route = found == null ? null : found.route();
+        List<String> parts = PathSegments.of(path == null ? "" : path);
+        Match<AdminRoute> found = routes.find(request.method(), parts);
+        AdminRoute route = found == null ? null : found.route();
         if (route != null) {
             request.routed(route.path());
         }
-        if (!hosts.passes(request) && !isPublic(request) && !isProbe(parts)) {
-            Json.error(
+        if (!hosts.isAllowed(request) && !isPublicHost(request) && !isProbe(parts)) {
+            AdminJson.sendError(
                     request,
                     403,
                     "host",
                     "this node listens on loopback and is not called what the header Host says",
-                    hosts.allowed() + ", and the name in http.public-url");
-        } else if (route == null && console.answer(request)) {
+                    hosts.describeAllowedHosts() + ", and the name in http.public-url");
+        } else if (route == null && console.serve(request)) {
             return;
-        } else if (route != null && route.right() == Right.OPEN) {
-            call(request, Principal.ANONYMOUS, false, route, parts);
+        } else if (route != null && route.permission() == AdminPermission.OPEN) {
+            authorize(request, ClientPrincipal.ANONYMOUS, false, route, parts);
         } else {
-            enter(request, route, parts);
+            authenticate(request, route, parts);
         }
     }
 
-    private boolean isPublic(HttpServerRequest request) {
-        PublicUrl open = services.publicUrl();
-        return open != null && open.isHostOf(request);
+    private boolean isPublicHost(HttpServerRequest request) {
+        PublicUrl publicUrl = services.publicUrl();
+        return publicUrl != null && publicUrl.isHostOf(request);
     }
 
     private static boolean isProbe(List<String> parts) {
         return parts.equals(List.of("livez")) || parts.equals(List.of("readyz"));
     }
 
-    private void enter(HttpServerRequest request, @Nullable Route route, List<String> parts) {
-        Principal signedIn =
+    private void authenticate(HttpServerRequest request, @Nullable AdminRoute route, List<String> parts) {
+        ClientPrincipal signedIn =
                 request.headers().contains("Authorization") ? null : sessions.principal(request);
         if (signedIn != null) {
-            call(request, signedIn, true, route, parts);
+            authorize(request, signedIn, true, route, parts);
         } else {
-            gate.enter(request, principal -> call(request, principal, false, route, parts));
+            gate.authenticate(request, principal -> authorize(request, principal, false, route, parts));
         }
     }
 
     /// A browser that is offered Basic asks with a window of its own; the console has its form for that, so its requests are not.
-    private static void challenge(HttpServerRequest request, int status, String sentence) {
+    private static void challenge(HttpServerRequest request, int status, String message) {
         if (status == 401) {
             String accept = request.getHeader("Accept");
             boolean console =
-                    request.headers().contains(CONSOLE)
+                    request.headers().contains(CONSOLE_HEADER)
                             || (accept != null && accept.contains("text/event-stream"));
-            List<String> offered = new ArrayList<>();
+            List<String> challenges = new ArrayList<>();
             if (!console) {
-                offered.add(AuthGate.challenge("mainstay"));
+                challenges.add(HttpAuthGate.challenge("mainstay"));
             }
-            offered.add("Bearer realm=\"mainstay\"");
-            request.response().putHeader("WWW-Authenticate", offered);
+            challenges.add("Bearer realm=\"mainstay\"");
+            request.response().putHeader("WWW-Authenticate", challenges);
         }
-        Json.error(request, status, status == 401 ? "credentials" : "busy", sentence, "");
+        AdminJson.sendError(request, status, status == 401 ? "credentials" : "busy", message, "");
     }
 
-    private void call(
+    private void authorize(
             HttpServerRequest request,
-            Principal principal,
+            ClientPrincipal principal,
             boolean bySession,
-            @Nullable Route route,
+            @Nullable AdminRoute route,
             List<String> parts) {
         if (services.publicUrl() != null && principal.name().equals(AccessLimits.GUEST)) {
-            challenge(request, 401, NO_GUEST);
-        } else if (request.method() != HttpMethod.GET && isFromAnotherSite(request, bySession)) {
-            Json.error(
+            challenge(request, 401, GUEST_DENIED_MESSAGE);
+        } else if (request.method() != HttpMethod.GET && isCrossSite(request, bySession)) {
+            AdminJson.sendError(
                     request,
                     403,
                     "cross-site",
                     "a page of another site may not change anything here",
                     "requests whose Origin is this server, or without Origin and session");
         } else if (route == null) {
-            none(request, parts);
-        } else if (principal.name().isEmpty() && needsUser(route)) {
-            challenge(request, 401, NEEDS_USER);
-        } else if (!route.right().isOf(principal.role())) {
-            Json.error(
+            sendNoRoute(request, parts);
+        } else if (principal.name().isEmpty() && requiresUser(route)) {
+            challenge(request, 401, AUTH_REQUIRED_MESSAGE);
+        } else if (!route.permission().isGrantedTo(principal.role())) {
+            AdminJson.sendError(
                     request,
                     403,
                     "role",
                     "the user %s is a %s and may not %s %s"
                             .formatted(
-                                    principal.shown(),
+                                    principal.displayName(),
                                     principal.role(),
                                     request.method(),
                                     route.path()),
-                    route.right().roles());
+                    route.permission().grantedRoles());
         } else {
-            List<String> names = route.match(parts);
-            run(route, new AdminRequest(request, principal, names == null ? List.of() : names));
+            List<String> pathParams = route.match(parts);
+            invoke(route, new AdminRequest(request, principal, pathParams == null ? List.of() : pathParams));
         }
     }
 
     /// However open this port is: what another port tells users only is not told here either.
-    private boolean needsUser(Route route) {
-        return route.isOfUsers() && services.access().isAuthRequired()
-                || route.isOfCoordination() && AccessCalls.isClosed(services, AuthPort.ZOOKEEPER);
+    private boolean requiresUser(AdminRoute route) {
+        return route.requiresUserIfAny() && services.access().isAuthRequired()
+                || route.isCoordinationRoute() && AccessCalls.requiresAuth(services, AuthPort.ZOOKEEPER);
     }
 
-    private static void run(Route route, AdminRequest request) {
-        Principal principal = request.principal();
+    private static void invoke(AdminRoute route, AdminRequest request) {
+        ClientPrincipal principal = request.principal();
         try {
-            if (!route.right().isOfNamespace()
-                    || route.right().reaches(principal, request.namespace())) {
-                route.call().run(request);
+            if (!route.permission().isNamespaceScoped()
+                    || route.permission().appliesIn(principal, request.namespace())) {
+                route.handler().run(request);
             } else {
-                request.error(
+                request.respondError(
                         403,
                         "namespace",
                         "the user %s has no part in the namespace %s"
-                                .formatted(principal.shown(), request.namespace()),
+                                .formatted(principal.displayName(), request.namespace()),
                         "namespace=" + String.join(", ", principal.namespaces()));
             }
-        } catch (BadRequestException bad) {
-            request.refuse(bad);
+        } catch (BadRequestException invalid) {
+            request.reject(invalid);
         }
     }
 
-    private void none(HttpServerRequest request, List<String> parts) {
-        String methods = routes.methods(parts);
+    private void sendNoRoute(HttpServerRequest request, List<String> parts) {
+        String methods = routes.allowedMethods(parts);
         if (methods.isEmpty()) {
-            Json.error(request, 404, "not-found", "there is no " + request.path(), "");
+            AdminJson.sendError(request, 404, "not-found", "there is no " + request.path(), "");
         } else {
             request.response().putHeader("Allow", methods);
-            Json.error(request, 405, "method", request.method() + " is not taken here", methods);
+            AdminJson.sendError(request, 405, "method", request.method() + " is not taken here", methods);
         }
     }
 
     /// A browser says where the page comes from; a tool sends no Origin. Who is let in by a cookie, which a browser sends along for whatever page, has to say
     /// more: the header of our page, which another site's page may not set.
-    private boolean isFromAnotherSite(HttpServerRequest request, boolean bySession) {
+    private boolean isCrossSite(HttpServerRequest request, boolean bySession) {
         String origin = request.getHeader("Origin");
         if (origin != null) {
-            PublicUrl open = services.publicUrl();
-            return !(open != null && origin.equals(open.origin()))
+            PublicUrl publicUrl = services.publicUrl();
+            return !(publicUrl != null && origin.equals(publicUrl.origin()))
                     && !origin.equals((tls ? "https://" : "http://") + request.getHeader("Host"));
         }
         String site = request.getHeader("Sec-Fetch-Site");
-        boolean ours = site == null || site.equals("same-origin") || site.equals("none");
-        return !ours || (bySession && !request.headers().contains(CONSOLE));
+        boolean sameOrigin = site == null || site.equals("same-origin") || site.equals("none");
+        return !sameOrigin || (bySession && !request.headers().contains(CONSOLE_HEADER));
     }
 }

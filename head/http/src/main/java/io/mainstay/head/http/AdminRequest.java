@@ -1,7 +1,7 @@
 package io.mainstay.head.http;
 
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.web.Bodies;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.registry.api.InstanceKey;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -13,21 +13,21 @@ import java.util.function.Consumer;
 /// A call that was found and is allowed. On the connection's event loop only.
 ///
 /// @param names what stands in the path where the route has names in braces, decoded
-record AdminRequest(HttpServerRequest http, Principal principal, List<String> names) {
+record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<String> pathParams) {
 
     /// What is done with a body after it has come.
-    interface BodyCall {
-        void run(JsonBody body) throws BadRequestException;
+    interface BodyHandler {
+        void run(JsonRequestBody body) throws BadRequestException;
     }
 
-    String name(int index) {
-        return names.get(index);
+    String pathParam(int index) {
+        return pathParams.get(index);
     }
 
     /// A parameter of the query, decoded.
-    String query(String name, String absent) throws BadRequestException {
+    String query(String name, String defaultValue) throws BadRequestException {
         try {
-            return http.getParam(name, absent);
+            return http.getParam(name, defaultValue);
         } catch (IllegalArgumentException notPercentEncoded) {
             throw new BadRequestException(
                     "query", "the query cannot be decoded", "name=value, percent-encoded UTF-8");
@@ -38,17 +38,17 @@ record AdminRequest(HttpServerRequest http, Principal principal, List<String> na
     ///
     /// @param absent what it is if the query does not say
     /// @throws BadRequestException if it is not 1 to `most`
-    int query(String name, int absent, int most) throws BadRequestException {
-        String text = query(name, "" + absent);
+    int query(String name, int defaultValue, int max) throws BadRequestException {
+        String value = query(name, "" + defaultValue);
         try {
-            int number = Integer.parseInt(text);
-            if (number >= 1 && number <= most) {
+            int number = Integer.parseInt(value);
+            if (number >= 1 && number <= max) {
                 return number;
             }
         } catch (NumberFormatException notANumber) {
             // Refused below, like a number out of range.
         }
-        throw new BadRequestException(name, name + " is '" + text + "'", "1 to " + most);
+        throw new BadRequestException(name, name + " is '" + value + "'", "1 to " + max);
     }
 
     /// The namespace that the call names, `default` if none.
@@ -57,40 +57,40 @@ record AdminRequest(HttpServerRequest http, Principal principal, List<String> na
     }
 
     /// Whether the client wants to make something new and not to change what is there.
-    boolean onlyNew() {
+    boolean isCreateOnly() {
         return "*".equals(http.getHeader("If-None-Match"));
     }
 
-    void body(int maxBytes, BodyCall call) {
-        Bodies.read(
+    void readBody(int maxBytes, BodyHandler handler) {
+        RequestBodyReader.read(
                 http,
                 maxBytes,
                 bytes -> {
                     try {
-                        JsonBody body = JsonBody.parse(bytes);
-                        call.run(body);
-                    } catch (BadRequestException bad) {
-                        refuse(bad);
+                        JsonRequestBody body = JsonRequestBody.parse(bytes);
+                        handler.run(body);
+                    } catch (BadRequestException invalid) {
+                        reject(invalid);
                     }
                 });
     }
 
-    void refuse(BadRequestException bad) {
-        error(400, bad.code(), String.valueOf(bad.getMessage()), bad.allowed());
+    void reject(BadRequestException invalid) {
+        respondError(400, invalid.code(), String.valueOf(invalid.getMessage()), invalid.allowed());
     }
 
-    void answer(int status, Object value) {
-        Json.answer(http, status, value);
+    void respond(int status, Object value) {
+        AdminJson.send(http, status, value);
     }
 
     /// @param allowed what would have been taken; empty if that is plain
-    void error(int status, String code, String message, String allowed) {
-        Json.error(http, status, code, message, allowed);
+    void respondError(int status, String code, String message, String allowed) {
+        AdminJson.sendError(http, status, code, message, allowed);
     }
 
     /// Brings an outcome back to the connection's event loop, from whatever thread it comes on.
-    <T> Consumer<T> onLoop(Consumer<T> then) {
+    <T> Consumer<T> onLoop(Consumer<T> callback) {
         Context loop = Vertx.currentContext();
-        return outcome -> loop.runOnContext(ignored -> then.accept(outcome));
+        return outcome -> loop.runOnContext(ignored -> callback.accept(outcome));
     }
 }

@@ -3,10 +3,10 @@ package io.mainstay.head.http;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.gateway.api.Gateway;
-import io.mainstay.head.base.ClusterStatus;
-import io.mainstay.head.base.Definitions;
+import io.mainstay.head.base.ClusterAdmin;
+import io.mainstay.head.base.BrokerDefinitions;
 import io.mainstay.head.base.NodeBackup;
-import io.mainstay.head.base.ServerCommands;
+import io.mainstay.head.base.ZooKeeperAdminCommands;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.log.api.ConsumerGroupAdmin;
 import io.mainstay.log.api.TopicStore;
@@ -53,7 +53,7 @@ public record AdminServices(
         boolean loopback,
         Supplier<String> alarm,
         @Nullable Messaging messaging,
-        @Nullable Definitions definitions,
+        @Nullable BrokerDefinitions definitions,
         NodeHistory history,
         @Nullable PublicUrl publicUrl,
         @Nullable Gateway gateway,
@@ -61,9 +61,9 @@ public record AdminServices(
         @Nullable GlobalTransactionCoordinator transactions,
         @Nullable TopicStore logs,
         @Nullable ConsumerGroupAdmin groups,
-        @Nullable ClusterStatus cluster,
+        @Nullable ClusterAdmin cluster,
         @Nullable CoordinationTrees trees,
-        Supplier<@Nullable ServerCommands> serverCommands) {
+        Supplier<@Nullable ZooKeeperAdminCommands> serverCommands) {
 
     /// What the node remembers.
     public interface NodeHistory {
@@ -72,7 +72,7 @@ public record AdminServices(
         ///
         /// @param lastMs how far back, at most [#DAY_MS]
         /// @param stepMs [#STEP_MS] or [#LONG_STEP_MS]
-        Map<String, Object> last(long lastMs, long stepMs);
+        Map<String, Object> query(long lastMs, long stepMs);
 
         int STEP_MS = 5_000;
         int LONG_STEP_MS = 60_000;

@@ -18,30 +18,30 @@ final class BackupCalls {
     }
 
     /// All that the node has, passwords' hashes among it, so it needs the right to change users.
-    List<Route> routes() {
-        return List.of(new Route(HttpMethod.GET, "/api/v1/backup", Right.USERS, this::make));
+    List<AdminRoute> routes() {
+        return List.of(new AdminRoute(HttpMethod.GET, "/api/v1/backup", AdminPermission.ADMINISTER, this::download));
     }
 
-    private void make(AdminRequest request) {
-        NodeBackup maker = backup;
-        if (maker == null) {
-            request.error(503, "backup", "this node makes no backups", "");
+    private void download(AdminRequest request) {
+        NodeBackup service = backup;
+        if (service == null) {
+            request.respondError(503, "backup", "this node makes no backups", "");
             return;
         }
-        ResponseStream to = new ResponseStream(request.http().response());
-        maker.write(
-                to,
+        BlockingResponseStream stream = new BlockingResponseStream(request.http().response());
+        service.write(
+                stream,
                 request.<@Nullable IOException>onLoop(
                         failure -> {
-                            Audit.note(
+                            AdminAuditLog.log(
                                     request.principal(),
                                     "backup of the node",
                                     failure == null ? "made" : failure);
-                            if (failure != null && !to.begun()) {
-                                request.error(
+                            if (failure != null && !stream.hasStarted()) {
+                                request.respondError(
                                         503, "backup", String.valueOf(failure.getMessage()), "");
                             } else {
-                                to.end();
+                                stream.end();
                             }
                         }));
     }

@@ -20,19 +20,19 @@ final class CacheCalls {
     private static final int BODY_BYTES = 6 * SharedCaches.MAX_VALUE_BYTES;
 
     private static final int SMALL_BODY_BYTES = 1 << 10;
-    private static final int USUAL_TTL_MS = 600_000;
-    private static final int USUAL_LOAD_MS = 30_000;
-    private static final int MOST_LOAD_MS = 600_000;
-    private static final int MOST_WAIT_MS = 25_000;
+    private static final int DEFAULT_TTL_MS = 600_000;
+    private static final int DEFAULT_LOAD_MS = 30_000;
+    private static final int MAX_LOAD_MS = 600_000;
+    private static final int MAX_WAIT_MS = 25_000;
 
-    List<Route> routes(CoordinationDoor door) {
-        String one = "caches/{cache}/{key}";
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
+        String entryPath = "caches/{cache}/{key}";
         return List.of(
-                door.route(HttpMethod.GET, "caches", Right.READ, CacheCalls::list),
-                door.route(HttpMethod.GET, one, Right.LOCK, CacheCalls::peek),
-                door.route(HttpMethod.POST, one, Right.LOCK, CacheCalls::find),
-                door.route(HttpMethod.PUT, one, Right.LOCK, CacheCalls::put),
-                door.route(HttpMethod.DELETE, one, Right.LOCK, CacheCalls::remove));
+                factory.route(HttpMethod.GET, "caches", AdminPermission.READ, CacheCalls::list),
+                factory.route(HttpMethod.GET, entryPath, AdminPermission.LOCK, CacheCalls::peek),
+                factory.route(HttpMethod.POST, entryPath, AdminPermission.LOCK, CacheCalls::getOrLoad),
+                factory.route(HttpMethod.PUT, entryPath, AdminPermission.LOCK, CacheCalls::put),
+                factory.route(HttpMethod.DELETE, entryPath, AdminPermission.LOCK, CacheCalls::remove));
     }
 
     private static void list(AdminRequest request, Coordination coordination) {
@@ -41,62 +41,62 @@ final class CacheCalls {
                 .caches()
                 .sizes()
                 .forEach((name, keys) -> items.add(Map.of("name", name, "keys", keys)));
-        request.answer(200, Map.of("items", items));
+        request.respond(200, Map.of("items", items));
     }
 
-    private static int ttl(JsonBody body) throws BadRequestException {
-        return body.number(
+    private static int parseTtlMs(JsonRequestBody body) throws BadRequestException {
+        return body.intValue(
                 "ttlMs",
                 1_000,
                 (int) Math.min(Integer.MAX_VALUE, SharedCaches.MAX_TTL_MS),
-                USUAL_TTL_MS);
+                DEFAULT_TTL_MS);
     }
 
-    private static void value(AdminRequest request, @Nullable String text) {
+    private static void respondValue(AdminRequest request, @Nullable String text) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("value", text);
-        request.answer(200, fields);
+        request.respond(200, fields);
     }
 
     private static void peek(AdminRequest request, Coordination coordination) {
-        LookupResult.Hit found = coordination.caches().peek(request.name(0), request.name(1));
+        LookupResult.Hit found = coordination.caches().peek(request.pathParam(0), request.pathParam(1));
         if (found == null) {
-            request.error(404, "not-cached", "the cache does not have it", "");
+            request.respondError(404, "not-cached", "the cache does not have it", "");
         } else {
-            value(request, found.value());
+            respondValue(request, found.value());
         }
     }
 
-    private static void find(AdminRequest request, Coordination coordination) {
-        request.body(
+    private static void getOrLoad(AdminRequest request, Coordination coordination) {
+        request.readBody(
                 SMALL_BODY_BYTES,
                 body -> {
-                    SharedCaches.LookupRequest wish =
+                    SharedCaches.LookupRequest lookup =
                             new SharedCaches.LookupRequest(
-                                    request.name(0),
-                                    request.name(1),
-                                    ttl(body),
-                                    body.number("loadMs", 100, MOST_LOAD_MS, USUAL_LOAD_MS),
-                                    body.number("waitMs", 0, MOST_WAIT_MS, 0));
-                    body.noOthers();
+                                    request.pathParam(0),
+                                    request.pathParam(1),
+                                    parseTtlMs(body),
+                                    body.intValue("loadMs", 100, MAX_LOAD_MS, DEFAULT_LOAD_MS),
+                                    body.intValue("waitMs", 0, MAX_WAIT_MS, 0));
+                    body.rejectUnknownFields();
                     coordination
                             .caches()
-                            .lookup(wish, request.onLoop(found -> found(request, found)));
+                            .lookup(lookup, request.onLoop(found -> onLookup(request, found)));
                 });
     }
 
-    private static void found(AdminRequest request, LookupResult found) {
+    private static void onLookup(AdminRequest request, LookupResult found) {
         switch (found) {
-            case LookupResult.Hit(String text) -> value(request, text);
-            case LookupResult.Miss(long token) -> request.answer(200, Map.of("load", "" + token));
+            case LookupResult.Hit(String text) -> respondValue(request, text);
+            case LookupResult.Miss(long token) -> request.respond(200, Map.of("load", "" + token));
             case LookupResult.Busy _ ->
-                    request.error(
+                    request.respondError(
                             409, "still-loading", "somebody else makes it at this moment", "");
-            case LookupResult.Unavailable(String why) -> request.error(503, "UNAVAILABLE", why, "");
+            case LookupResult.Unavailable(String reason) -> request.respondError(503, "UNAVAILABLE", reason, "");
         }
     }
 
-    private static long token(@Nullable String text) throws BadRequestException {
+    private static long parseLoadToken(@Nullable String text) throws BadRequestException {
         if (text == null || text.isEmpty()) {
             return 0;
         }
@@ -108,13 +108,13 @@ final class CacheCalls {
     }
 
     private static void put(AdminRequest request, Coordination coordination) {
-        request.body(
+        request.readBody(
                 BODY_BYTES,
                 body -> {
-                    String text = body.text("value");
-                    long token = token(body.text("load"));
-                    int ttlMs = ttl(body);
-                    body.noOthers();
+                    String text = body.string("value");
+                    long token = parseLoadToken(body.string("load"));
+                    int ttlMs = parseTtlMs(body);
+                    body.rejectUnknownFields();
                     if (text != null
                             && text.getBytes(StandardCharsets.UTF_8).length > SharedCaches.MAX_VALUE_BYTES) {
                         throw new BadRequestException(
@@ -125,30 +125,30 @@ final class CacheCalls {
                     coordination
                             .caches()
                             .put(
-                                    request.name(0),
-                                    request.name(1),
+                                    request.pathParam(0),
+                                    request.pathParam(1),
                                     token,
                                     text,
                                     ttlMs,
                                     request.onLoop(
-                                            kept -> request.answer(200, Map.of("kept", kept))));
+                                            stored -> request.respond(200, Map.of("kept", stored))));
                 });
     }
 
     private static void remove(AdminRequest request, Coordination coordination)
             throws BadRequestException {
-        long token = token(request.query("load", ""));
+        long token = parseLoadToken(request.query("load", ""));
         SharedCaches caches = coordination.caches();
         if (token == 0) {
             caches.remove(
-                    request.name(0),
-                    request.name(1),
+                    request.pathParam(0),
+                    request.pathParam(1),
                     request.onLoop(
                             removed -> {
                                 if (removed) {
-                                    request.answer(200, Map.of("removed", true));
+                                    request.respond(200, Map.of("removed", true));
                                 } else {
-                                    request.error(
+                                    request.respondError(
                                             503,
                                             "UNAVAILABLE",
                                             "the cache cannot be changed now",
@@ -157,10 +157,10 @@ final class CacheCalls {
                             }));
         } else {
             caches.release(
-                    request.name(0),
-                    request.name(1),
+                    request.pathParam(0),
+                    request.pathParam(1),
                     token,
-                    request.onLoop(was -> request.answer(200, Map.of("removed", was))));
+                    request.onLoop(released -> request.respond(200, Map.of("removed", released))));
         }
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// How others should call the service of a route, as the Java client reads it: numbers and texts only, without quotes in them.
 final class CallPolicyJson {
 
-    private static final long LONGEST_PAUSE_MS = 3_600_000;
+    private static final long MAX_BACKOFF_MS = 3_600_000;
 
     private CallPolicyJson() {}
 
@@ -28,11 +28,11 @@ final class CallPolicyJson {
         Map<String, Object> fields = new LinkedHashMap<>();
         CircuitBreakerFilter breaker = route.breaker();
         fields.put("route", route.id());
-        fields.put("totalMs", shorter(route.totalTimeoutMs(), breaker == null ? 0 : breaker.timeoutMs()));
+        fields.put("totalMs", minTimeout(route.totalTimeoutMs(), breaker == null ? 0 : breaker.timeoutMs()));
         fields.put("connectMs", route.connectTimeoutMs());
         fields.put("answerMs", route.responseTimeoutMs());
         fields.put("retryPercent", route.retryPercent());
-        retries(fields, route.retry());
+        putRetries(fields, route.retry());
         BulkheadFilter bulkhead = Route.find(route.filters(), BulkheadFilter.class);
         if (bulkhead != null) {
             fields.put("mostRunning", bulkhead.maxConcurrent());
@@ -40,7 +40,7 @@ final class CallPolicyJson {
             fields.put("waitMs", bulkhead.waitMs());
         }
         if (breaker != null) {
-            fields.put("failures", numbers(breaker.statuses().stream()));
+            fields.put("failures", joinSorted(breaker.statuses().stream()));
             fields.put("window", breaker.windowSize());
             fields.put("least", breaker.minCalls());
             fields.put("failurePercent", (long) breaker.failurePercent());
@@ -55,27 +55,27 @@ final class CallPolicyJson {
         return fields;
     }
 
-    private static void retries(Map<String, Object> fields, @Nullable RetryFilter retry) {
+    private static void putRetries(Map<String, Object> fields, @Nullable RetryFilter retry) {
         if (retry != null) {
             fields.put("retries", retry.retries());
             fields.put(
                     "statuses",
-                    numbers(
+                    joinSorted(
                             Stream.of(retry.statuses(), retry.series())
                                     .flatMap(Collection::stream)));
             fields.put("methods", String.join(",", new TreeSet<>(retry.methods())));
             fields.put("pauseMs", retry.firstBackoffMs());
-            fields.put("mostPauseMs", Math.min(retry.maxBackoffMs(), LONGEST_PAUSE_MS));
+            fields.put("mostPauseMs", Math.min(retry.maxBackoffMs(), MAX_BACKOFF_MS));
             fields.put("factor", retry.factor());
         }
     }
 
-    private static String numbers(Stream<Integer> some) {
-        return some.map(String::valueOf).sorted().collect(Collectors.joining(","));
+    private static String joinSorted(Stream<Integer> values) {
+        return values.map(String::valueOf).sorted().collect(Collectors.joining(","));
     }
 
     /// Of two bounds, 0 being none.
-    private static long shorter(long one, long other) {
-        return one == 0 || other == 0 ? Math.max(one, other) : Math.min(one, other);
+    private static long minTimeout(long a, long b) {
+        return a == 0 || b == 0 ? Math.max(a, b) : Math.min(a, b);
     }
 }

@@ -1,6 +1,6 @@
 package io.mainstay.head.http;
 
-import io.mainstay.head.base.ClusterStatus;
+import io.mainstay.head.base.ClusterAdmin;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -20,246 +20,246 @@ final class ClusterCalls {
     private static final String NODE = PATH + "/nodes/{node}";
 
     /// How long the nodes are watched before their leaders change.
-    private static final int USUAL_SECONDS = 10;
+    private static final int DEFAULT_SAMPLE_SECONDS = 10;
 
-    private static final int MOST_SECONDS = 60;
+    private static final int MAX_SAMPLE_SECONDS = 60;
 
-    private final @Nullable ClusterStatus cluster;
+    private final @Nullable ClusterAdmin cluster;
 
     /// @param cluster null: the node knows of none
-    ClusterCalls(@Nullable ClusterStatus cluster) {
+    ClusterCalls(@Nullable ClusterAdmin cluster) {
         this.cluster = cluster;
     }
 
-    List<Route> routes() {
+    List<AdminRoute> routes() {
         return List.of(
-                new Route(
+                new AdminRoute(
                         HttpMethod.GET,
                         PATH,
-                        Right.READ,
-                        request -> with(request, there -> answer(request, there.overview()))),
-                new Route(
+                        AdminPermission.READ,
+                        request -> withCluster(request, status -> respond(request, status.overview()))),
+                new AdminRoute(
                         HttpMethod.GET,
                         NODE + "/may-stop",
-                        Right.READ,
+                        AdminPermission.READ,
                         request ->
-                                with(
+                                withCluster(
                                         request,
-                                        there -> answer(request, there.mayStop(request.name(0))))),
-                new Route(
+                                        status -> respond(request, status.checkSafeToStop(request.pathParam(0))))),
+                new AdminRoute(
                         HttpMethod.GET,
                         NODE + "/removal",
-                        Right.READ,
+                        AdminPermission.READ,
                         request ->
-                                with(
+                                withCluster(
                                         request,
-                                        there -> answer(request, there.removal(request.name(0))))),
-                new Route(HttpMethod.POST, PATH + "/invitations", Right.USERS, this::invite),
-                new Route(HttpMethod.POST, PATH + "/finalize", Right.USERS, this::finish),
-                new Route(
+                                        status -> respond(request, status.planRemoval(request.pathParam(0))))),
+                new AdminRoute(HttpMethod.POST, PATH + "/invitations", AdminPermission.ADMINISTER, this::invite),
+                new AdminRoute(HttpMethod.POST, PATH + "/finalize", AdminPermission.ADMINISTER, this::finalizeUpgrade),
+                new AdminRoute(
                         HttpMethod.POST,
                         PATH + "/authority",
-                        Right.USERS,
+                        AdminPermission.ADMINISTER,
                         request ->
-                                with(
+                                withCluster(
                                         request,
-                                        there -> {
-                                            Audit.note(
+                                        status -> {
+                                            AdminAuditLog.log(
                                                     request.principal(),
                                                     "another authority of the cluster",
                                                     "asked for");
-                                            answer(request, there.replaceAuthority());
+                                            respond(request, status.rotateCa());
                                         })),
-                new Route(
+                new AdminRoute(
                         HttpMethod.PUT,
                         NODE + "/drained",
-                        Right.USERS,
+                        AdminPermission.ADMINISTER,
                         request -> drain(request, true)),
-                new Route(
+                new AdminRoute(
                         HttpMethod.DELETE,
                         NODE + "/drained",
-                        Right.USERS,
+                        AdminPermission.ADMINISTER,
                         request -> drain(request, false)),
-                new Route(
+                new AdminRoute(
                         HttpMethod.GET,
                         NODE + "/replacement",
-                        Right.READ,
+                        AdminPermission.READ,
                         request ->
-                                with(
+                                withCluster(
                                         request,
-                                        there ->
-                                                answer(
+                                        status ->
+                                                respond(
                                                         request,
-                                                        there.replacement(request.name(0))))),
-                new Route(
+                                                        status.planReplacement(request.pathParam(0))))),
+                new AdminRoute(
                         HttpMethod.PUT,
                         NODE + "/replaced",
-                        Right.USERS,
+                        AdminPermission.ADMINISTER,
                         request -> replace(request, false)),
-                new Route(
+                new AdminRoute(
                         HttpMethod.DELETE,
                         NODE + "/replaced",
-                        Right.USERS,
+                        AdminPermission.ADMINISTER,
                         request -> replace(request, true)),
-                new Route(HttpMethod.POST, PATH + "/rebalance", Right.USERS, this::rebalance),
-                new Route(HttpMethod.GET, PATH + "/copies", Right.READ, this::copies),
-                new Route(HttpMethod.POST, PATH + "/copies", Right.USERS, this::moveCopies),
-                new Route(HttpMethod.PUT, NODE + "/copies", Right.USERS, this::keepCopies),
-                new Route(HttpMethod.DELETE, NODE, Right.USERS, this::remove));
+                new AdminRoute(HttpMethod.POST, PATH + "/rebalance", AdminPermission.ADMINISTER, this::rebalance),
+                new AdminRoute(HttpMethod.GET, PATH + "/copies", AdminPermission.READ, this::showReplicaPlan),
+                new AdminRoute(HttpMethod.POST, PATH + "/copies", AdminPermission.ADMINISTER, this::moveReplicas),
+                new AdminRoute(HttpMethod.PUT, NODE + "/copies", AdminPermission.ADMINISTER, this::keepReplicas),
+                new AdminRoute(HttpMethod.DELETE, NODE, AdminPermission.ADMINISTER, this::remove));
     }
 
     private void drain(AdminRequest request, boolean drained) {
-        with(
+        withCluster(
                 request,
-                there -> {
-                    Audit.note(
+                status -> {
+                    AdminAuditLog.log(
                             request.principal(),
                             (drained ? "drain of node " : "end of the drain of node ")
-                                    + request.name(0),
+                                    + request.pathParam(0),
                             "asked for");
                     try {
-                        answer(request, there.drain(request.name(0), drained));
+                        respond(request, status.drain(request.pathParam(0), drained));
                     } catch (java.util.NoSuchElementException unknown) {
-                        refuse(request, unknown);
+                        respondFailure(request, unknown);
                     }
                 });
     }
 
-    private void replace(AdminRequest request, boolean stays) throws BadRequestException {
-        boolean losingData = request.query("lose-data", "false").equals("true");
-        with(
+    private void replace(AdminRequest request, boolean cancel) throws BadRequestException {
+        boolean loseData = request.query("lose-data", "false").equals("true");
+        withCluster(
                 request,
-                there -> {
-                    Audit.note(
+                status -> {
+                    AdminAuditLog.log(
                             request.principal(),
-                            (stays ? "end of the replacement of node " : "replacement of node ")
-                                    + request.name(0),
+                            (cancel ? "end of the replacement of node " : "replacement of node ")
+                                    + request.pathParam(0),
                             "asked for");
-                    answer(request, there.replace(request.name(0), stays, losingData));
+                    respond(request, status.replace(request.pathParam(0), cancel, loseData));
                 });
     }
 
     private void rebalance(AdminRequest request) {
-        request.body(
+        request.readBody(
                 BODY_BYTES,
                 body -> {
-                    int seconds = body.number("seconds", 1, MOST_SECONDS, USUAL_SECONDS);
-                    boolean byTurns = body.flag("byTurns", false);
-                    boolean dryRun = body.flag("dryRun", false);
-                    body.noOthers();
-                    with(
+                    int seconds = body.intValue("seconds", 1, MAX_SAMPLE_SECONDS, DEFAULT_SAMPLE_SECONDS);
+                    boolean byTurns = body.booleanValue("byTurns", false);
+                    boolean dryRun = body.booleanValue("dryRun", false);
+                    body.rejectUnknownFields();
+                    withCluster(
                             request,
-                            there -> {
+                            status -> {
                                 if (!dryRun) {
-                                    Audit.note(
+                                    AdminAuditLog.log(
                                             request.principal(),
                                             "other leaders of raft groups",
                                             "asked for");
                                 }
-                                answer(
+                                respond(
                                         request,
-                                        there.rebalance(
+                                        status.rebalance(
                                                 Duration.ofSeconds(seconds), byTurns, dryRun));
                             });
                 });
     }
 
-    private void copies(AdminRequest request) throws BadRequestException {
+    private void showReplicaPlan(AdminRequest request) throws BadRequestException {
         String from = request.query("from", "");
         String to = request.query("to", "");
-        with(request, there -> answer(request, there.copies(from, to)));
+        withCluster(request, status -> respond(request, status.planReplicaMove(from, to)));
     }
 
-    private void moveCopies(AdminRequest request) {
-        request.body(
+    private void moveReplicas(AdminRequest request) {
+        request.readBody(
                 BODY_BYTES,
                 body -> {
-                    String from = body.text("from", "");
-                    String to = body.text("to", "");
-                    body.noOthers();
-                    with(
+                    String from = body.string("from", "");
+                    String to = body.string("to", "");
+                    body.rejectUnknownFields();
+                    withCluster(
                             request,
-                            there -> {
-                                Audit.note(
+                            status -> {
+                                AdminAuditLog.log(
                                         request.principal(),
                                         "copies of queues of node " + from + " to node " + to,
                                         "asked for");
-                                answer(request, there.moveCopies(from, to));
+                                respond(request, status.moveReplicas(from, to));
                             });
                 });
     }
 
-    private void keepCopies(AdminRequest request) {
-        with(
+    private void keepReplicas(AdminRequest request) {
+        withCluster(
                 request,
-                there -> {
-                    Audit.note(
+                status -> {
+                    AdminAuditLog.log(
                             request.principal(),
-                            "copies of queues stay on node " + request.name(0),
+                            "copies of queues stay on node " + request.pathParam(0),
                             "asked for");
-                    answer(request, there.keepCopies(request.name(0)));
+                    respond(request, status.cancelReplicaMove(request.pathParam(0)));
                 });
     }
 
-    private void finish(AdminRequest request) {
-        request.body(
+    private void finalizeUpgrade(AdminRequest request) {
+        request.readBody(
                 BODY_BYTES,
                 body -> {
-                    boolean dryRun = body.flag("dryRun", false);
-                    body.noOthers();
-                    with(
+                    boolean dryRun = body.booleanValue("dryRun", false);
+                    body.rejectUnknownFields();
+                    withCluster(
                             request,
-                            there -> {
+                            status -> {
                                 if (!dryRun) {
-                                    Audit.note(
+                                    AdminAuditLog.log(
                                             request.principal(), "end of an upgrade", "asked for");
                                 }
-                                answer(request, there.finish(dryRun));
+                                respond(request, status.finalizeUpgrade(dryRun));
                             });
                 });
     }
 
     private void remove(AdminRequest request) throws BadRequestException {
-        boolean losingData = request.query("lose-data", "false").equals("true");
-        with(
+        boolean loseData = request.query("lose-data", "false").equals("true");
+        withCluster(
                 request,
-                there -> {
-                    Audit.note(
-                            request.principal(), "removal of node " + request.name(0), "asked for");
-                    answer(request, there.remove(request.name(0), losingData));
+                status -> {
+                    AdminAuditLog.log(
+                            request.principal(), "removal of node " + request.pathParam(0), "asked for");
+                    respond(request, status.remove(request.pathParam(0), loseData));
                 });
     }
 
     private void invite(AdminRequest request) {
-        request.body(
+        request.readBody(
                 BODY_BYTES,
                 body -> {
-                    String address = body.text("address", "");
-                    body.noOthers();
-                    with(
+                    String address = body.string("address", "");
+                    body.rejectUnknownFields();
+                    withCluster(
                             request,
-                            there -> {
-                                Audit.note(
+                            status -> {
+                                AdminAuditLog.log(
                                         request.principal(),
                                         "invitation of a node to " + address,
                                         "asked for");
-                                answer(request, there.invite(address));
+                                respond(request, status.invite(address));
                             });
                 });
     }
 
-    private void with(AdminRequest request, Consumer<ClusterStatus> call) {
+    private void withCluster(AdminRequest request, Consumer<ClusterAdmin> action) {
         if (cluster == null) {
-            request.error(503, "cluster", "this node knows of no cluster", "");
+            request.respondError(503, "cluster", "this node knows of no cluster", "");
         } else {
-            call.accept(cluster);
+            action.accept(cluster);
         }
     }
 
-    private static void answer(AdminRequest request, CompletionStage<Map<String, Object>> asked) {
-        Consumer<Map<String, Object>> done = request.onLoop(fields -> request.answer(200, fields));
-        Consumer<Throwable> failed = request.onLoop(failure -> refuse(request, failure));
-        asked.whenComplete(
+    private static void respond(AdminRequest request, CompletionStage<Map<String, Object>> result) {
+        Consumer<Map<String, Object>> done = request.onLoop(fields -> request.respond(200, fields));
+        Consumer<Throwable> failed = request.onLoop(failure -> respondFailure(request, failure));
+        result.whenComplete(
                 (fields, failure) -> {
                     if (failure == null) {
                         done.accept(fields);
@@ -269,13 +269,13 @@ final class ClusterCalls {
                 });
     }
 
-    private static void refuse(AdminRequest request, Throwable failure) {
+    private static void respondFailure(AdminRequest request, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null
                         ? failure.getCause()
                         : failure;
         boolean unknown = cause instanceof java.util.NoSuchElementException;
-        request.error(
+        request.respondError(
                 unknown ? 404 : 409,
                 unknown ? "node" : "cluster",
                 String.valueOf(cause.getMessage()),

@@ -1,6 +1,6 @@
 package io.mainstay.head.http;
 
-import io.mainstay.head.web.RateBook;
+import io.mainstay.head.web.CounterRateTracker;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
@@ -26,27 +26,27 @@ final class ConnectionCalls {
 
     private static final String BASE = "/api/v1/messaging/";
     private static final String CONNECTION = BASE + "connections/{connection}";
-    private static final String USUAL_REASON = "closed through the admin API";
+    private static final String DEFAULT_REASON = "closed through the admin API";
     private static final int MAX_REASON_LENGTH = 200;
 
     /// Where clients say what they are, the most telling first.
-    private static final List<String> OWN_NAMES = List.of("connection_name", "product");
+    private static final List<String> CLIENT_NAME_PROPERTIES = List.of("connection_name", "product");
 
-    private final RateBook rates;
-    private final Paging<ClientConnection> connections;
-    private final Paging<Channel> channels;
-    private final Paging<Consumer> consumers;
+    private final CounterRateTracker rates;
+    private final ListPager<ClientConnection> connections;
+    private final ListPager<Channel> channels;
+    private final ListPager<Consumer> consumers;
 
-    private record Channel(ClientConnection connection, ConnectionInfo of, ChannelInfo info) {}
+    private record Channel(ClientConnection findConnection, ConnectionInfo connectionInfo, ChannelInfo info) {}
 
     private record Consumer(Channel channel, ConsumerInfo info, Messaging messaging) {}
 
     /// @param rates of this head's event loop
-    ConnectionCalls(RateBook rates) {
+    ConnectionCalls(CounterRateTracker rates) {
         this.rates = rates;
         this.connections =
-                new Paging<>(
-                        ConnectionCalls::named,
+                new ListPager<>(
+                        ConnectionCalls::searchText,
                         Map.of(
                                 "name",
                                 Comparator.comparing(c -> c.info().name()),
@@ -56,72 +56,72 @@ final class ConnectionCalls {
                                 Comparator.comparingInt(c -> c.channels().size()),
                                 "connectedAtMs",
                                 Comparator.comparingLong(c -> c.info().connectedAtMs())),
-                        this::fields);
+                        this::toJson);
         this.channels =
-                new Paging<>(
-                        channel -> channel.info.name() + " " + channel.of.user(),
+                new ListPager<>(
+                        channel -> channel.info.name() + " " + channel.connectionInfo.user(),
                         Map.of(
                                 "name",
                                 Comparator.comparing(c -> c.info.name()),
                                 "unacked",
                                 Comparator.comparingLong(c -> c.info.unacked())),
-                        ConnectionCalls::fields);
+                        ConnectionCalls::toJson);
         this.consumers =
-                new Paging<>(
+                new ListPager<>(
                         consumer -> consumer.info.tag() + " " + consumer.info.queue(),
                         Map.of("tag", Comparator.comparing(c -> c.info.tag())),
-                        ConnectionCalls::fields);
+                        ConnectionCalls::toJson);
     }
 
     /// A call on the connections of all nodes.
-    private interface Call {
+    private interface ConnectionsHandler {
         void run(AdminRequest request, Messaging messaging, List<ClientConnection> all)
                 throws BadRequestException;
     }
 
-    private static MessagingDoor.Call on(Call call) {
-        return (request, served) ->
-                served.clients()
+    private static MessagingCallSupport.MessagingHandler withAllConnections(ConnectionsHandler handler) {
+        return (request, messaging) ->
+                messaging.clients()
                         .clusterConnections()
                         .thenAccept(
                                 request.onLoop(
                                         all -> {
                                             try {
-                                                call.run(request, served, all);
-                                            } catch (BadRequestException bad) {
-                                                request.refuse(bad);
+                                                handler.run(request, messaging, all);
+                                            } catch (BadRequestException invalid) {
+                                                request.reject(invalid);
                                             }
                                         }));
     }
 
-    List<Route> routes(MessagingDoor door) {
+    List<AdminRoute> routes(MessagingCallSupport support) {
         return List.of(
-                door.route(HttpMethod.GET, BASE + "connections", Right.READ, on(this::list)),
-                door.route(HttpMethod.GET, CONNECTION, Right.READ, on(this::show)),
-                door.route(HttpMethod.DELETE, CONNECTION, Right.CHANGE, on(ConnectionCalls::close)),
-                door.route(
+                support.route(HttpMethod.GET, BASE + "connections", AdminPermission.READ, withAllConnections(this::list)),
+                support.route(HttpMethod.GET, CONNECTION, AdminPermission.READ, withAllConnections(this::show)),
+                support.route(HttpMethod.DELETE, CONNECTION, AdminPermission.CHANGE, withAllConnections(ConnectionCalls::close)),
+                support.route(
                         HttpMethod.DELETE,
                         CONNECTION + "/channels/{channel}",
-                        Right.CHANGE,
-                        on(ConnectionCalls::closeChannel)),
-                door.route(
+                        AdminPermission.CHANGE,
+                        withAllConnections(ConnectionCalls::closeChannel)),
+                support.route(
                         HttpMethod.GET,
                         BASE + "channels",
-                        Right.READ,
-                        on(
-                                (request, served, all) ->
-                                        channels.answer(request, channels(request, all).toList()))),
-                door.route(HttpMethod.GET, BASE + "consumers", Right.READ, on(this::consumers)));
+                        AdminPermission.READ,
+                        withAllConnections(
+                                (request, messaging, all) ->
+                                        channels.respond(request, channels(request, all).toList()))),
+                support.route(HttpMethod.GET, BASE + "consumers", AdminPermission.READ, withAllConnections(this::consumers)));
     }
 
     /// A client is found by its address, its user and what it calls itself.
-    private static String named(ClientConnection connection) {
+    private static String searchText(ClientConnection connection) {
         ConnectionInfo info = connection.info();
-        return info.name() + " " + info.user() + " " + ownName(info.clientProperties());
+        return info.name() + " " + info.user() + " " + clientName(info.clientProperties());
     }
 
     /// Those in the virtual host that the query names, or all.
-    private static List<ClientConnection> of(AdminRequest request, List<ClientConnection> all)
+    private static List<ClientConnection> filterByVhost(AdminRequest request, List<ClientConnection> all)
             throws BadRequestException {
         String vhost = request.query("vhost", "");
         List<ClientConnection> found = new ArrayList<>();
@@ -135,13 +135,13 @@ final class ConnectionCalls {
 
     private void list(AdminRequest request, Messaging messaging, List<ClientConnection> all)
             throws BadRequestException {
-        connections.answer(request, of(request, all));
+        connections.respond(request, filterByVhost(request, all));
     }
 
     private void consumers(AdminRequest request, Messaging messaging, List<ClientConnection> all)
             throws BadRequestException {
         String queue = request.query("queue", "");
-        consumers.answer(
+        consumers.respond(
                 request,
                 channels(request, all)
                         .flatMap(channel -> consumers(channel, messaging))
@@ -151,7 +151,7 @@ final class ConnectionCalls {
 
     private static Stream<Channel> channels(AdminRequest request, List<ClientConnection> all)
             throws BadRequestException {
-        return of(request, all).stream().flatMap(ConnectionCalls::channels);
+        return filterByVhost(request, all).stream().flatMap(ConnectionCalls::channels);
     }
 
     private static Stream<Channel> channels(ClientConnection connection) {
@@ -166,23 +166,23 @@ final class ConnectionCalls {
     }
 
     /// The connection that the path names; answers and gives `null` if it is not there (any more).
-    private static @Nullable ClientConnection connection(
+    private static @Nullable ClientConnection findConnection(
             AdminRequest request, List<ClientConnection> all) {
         for (ClientConnection connection : all) {
-            if (connection.id().equals(request.name(0))) {
+            if (connection.id().equals(request.pathParam(0))) {
                 return connection;
             }
         }
-        request.error(404, "no-connection", "there is no connection " + request.name(0), "");
+        request.respondError(404, "no-connection", "there is no connection " + request.pathParam(0), "");
         return null;
     }
 
     private void show(AdminRequest request, Messaging messaging, List<ClientConnection> all) {
-        ClientConnection connection = connection(request, all);
+        ClientConnection connection = findConnection(request, all);
         if (connection != null) {
-            Map<String, @Nullable Object> fields = fields(connection);
+            Map<String, @Nullable Object> fields = toJson(connection);
             ConnectionInfo info = connection.info();
-            fields.put("clientProperties", TableJson.json(info.clientProperties()));
+            fields.put("clientProperties", AdminFieldTableJson.toJson(info.clientProperties()));
             fields.put("authMechanism", info.authMechanism());
             fields.put("channelMax", info.channelMax());
             fields.put("frameMax", info.frameMax());
@@ -192,63 +192,63 @@ final class ConnectionCalls {
                     channels(connection)
                             .map(
                                     channel -> {
-                                        Map<String, @Nullable Object> each = fields(channel);
+                                        Map<String, @Nullable Object> each = toJson(channel);
                                         each.put(
                                                 "consumerItems",
                                                 consumers(channel, messaging)
-                                                        .map(ConnectionCalls::fields)
+                                                        .map(ConnectionCalls::toJson)
                                                         .toList());
                                         return each;
                                     })
                             .toList());
-            request.answer(200, fields);
+            request.respond(200, fields);
         }
     }
 
     private static void close(AdminRequest request, Messaging messaging, List<ClientConnection> all)
             throws BadRequestException {
-        String reason = reason(request);
-        ClientConnection connection = connection(request, all);
+        String reason = parseReason(request);
+        ClientConnection connection = findConnection(request, all);
         if (connection != null) {
-            Audit.note(
+            AdminAuditLog.log(
                     request.principal(),
                     "closing of connection %s of user %s"
                             .formatted(connection.info().name(), connection.info().user()),
                     reason);
             connection.close(reason);
-            request.answer(200, Map.of("changed", true));
+            request.respond(200, Map.of("changed", true));
         }
     }
 
     private static void closeChannel(
             AdminRequest request, Messaging messaging, List<ClientConnection> all)
             throws BadRequestException {
-        String reason = reason(request);
-        ClientConnection connection = connection(request, all);
+        String reason = parseReason(request);
+        ClientConnection connection = findConnection(request, all);
         if (connection == null) {
             return;
         }
         ChannelInfo channel =
                 connection.channels().stream()
-                        .filter(open -> Integer.toString(open.number()).equals(request.name(1)))
+                        .filter(open -> Integer.toString(open.number()).equals(request.pathParam(1)))
                         .findFirst()
                         .orElse(null);
         if (channel == null) {
-            request.error(
+            request.respondError(
                     404,
                     "no-channel",
                     "the connection %s has no channel %s"
-                            .formatted(request.name(0), request.name(1)),
+                            .formatted(request.pathParam(0), request.pathParam(1)),
                     "");
         } else {
-            Audit.note(request.principal(), "closing of channel " + channel.name(), reason);
+            AdminAuditLog.log(request.principal(), "closing of channel " + channel.name(), reason);
             connection.closeChannel(channel.number(), reason);
-            request.answer(200, Map.of("changed", true));
+            request.respond(200, Map.of("changed", true));
         }
     }
 
-    private static String reason(AdminRequest request) throws BadRequestException {
-        String reason = request.query("reason", USUAL_REASON);
+    private static String parseReason(AdminRequest request) throws BadRequestException {
+        String reason = request.query("reason", DEFAULT_REASON);
         if (reason.length() > MAX_REASON_LENGTH) {
             throw new BadRequestException(
                     "reason", "the reason is too long", MAX_REASON_LENGTH + " characters");
@@ -256,8 +256,8 @@ final class ConnectionCalls {
         return reason;
     }
 
-    private static String ownName(FieldTable properties) {
-        for (String name : OWN_NAMES) {
+    private static String clientName(FieldTable properties) {
+        for (String name : CLIENT_NAME_PROPERTIES) {
             if (properties.get(name) instanceof String text && !text.isEmpty()) {
                 return text;
             }
@@ -265,13 +265,13 @@ final class ConnectionCalls {
         return "";
     }
 
-    private Map<String, @Nullable Object> fields(ClientConnection connection) {
+    private Map<String, @Nullable Object> toJson(ClientConnection connection) {
         ConnectionInfo info = connection.info();
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("id", connection.id());
         fields.put("node", connection.node());
         fields.put("name", info.name());
-        fields.put("client", ownName(info.clientProperties()));
+        fields.put("client", clientName(info.clientProperties()));
         fields.put("user", info.user());
         fields.put("vhost", info.vhost());
         fields.put("protocol", info.protocol());
@@ -286,14 +286,14 @@ final class ConnectionCalls {
         return fields;
     }
 
-    private static Map<String, @Nullable Object> fields(Channel channel) {
+    private static Map<String, @Nullable Object> toJson(Channel channel) {
         ChannelInfo info = channel.info;
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("connection", channel.connection.id());
+        fields.put("connection", channel.findConnection.id());
         fields.put("number", info.number());
         fields.put("name", info.name());
-        fields.put("user", channel.of.user());
-        fields.put("vhost", channel.of.vhost());
+        fields.put("user", channel.connectionInfo.user());
+        fields.put("vhost", channel.connectionInfo.vhost());
         fields.put("state", info.state());
         fields.put("confirm", info.confirm());
         fields.put("transactional", info.transactional());
@@ -309,23 +309,23 @@ final class ConnectionCalls {
     }
 
     /// Of the queue that it consumes from.
-    private static QueueStats stats(Consumer consumer) {
-        VhostView vhost = consumer.messaging.topology().view().vhost(consumer.channel.of.vhost());
+    private static QueueStats queueStats(Consumer consumer) {
+        VhostView vhost = consumer.messaging.topology().view().vhost(consumer.channel.connectionInfo.vhost());
         QueueView queue = vhost == null ? null : vhost.queue(consumer.info.queue());
         return queue == null ? QueueStats.NONE : consumer.messaging.stats(queue);
     }
 
-    private static Map<String, @Nullable Object> fields(Consumer consumer) {
+    private static Map<String, @Nullable Object> toJson(Consumer consumer) {
         Channel channel = consumer.channel;
         ConsumerInfo info = consumer.info;
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("tag", info.tag());
         fields.put("queue", info.queue());
-        fields.put("vhost", channel.of.vhost());
-        fields.put("connection", channel.connection.id());
-        fields.put("connectionName", channel.of.name());
-        fields.put("client", ownName(channel.of.clientProperties()));
-        fields.put("user", channel.of.user());
+        fields.put("vhost", channel.connectionInfo.vhost());
+        fields.put("connection", channel.findConnection.id());
+        fields.put("connectionName", channel.connectionInfo.name());
+        fields.put("client", clientName(channel.connectionInfo.clientProperties()));
+        fields.put("user", channel.connectionInfo.user());
         fields.put("channel", channel.info.number());
         fields.put("channelUnacked", channel.info.unacked());
         fields.put("autoAck", info.autoAck());
@@ -334,9 +334,9 @@ final class ConnectionCalls {
         fields.put("active", info.active());
         if (info.nextOffset() >= 0) {
             fields.put("nextOffset", info.nextOffset());
-            fields.put("lag", info.lag(stats(consumer)));
+            fields.put("lag", info.lag(queueStats(consumer)));
         }
-        fields.put("arguments", TableJson.json(info.arguments()));
+        fields.put("arguments", AdminFieldTableJson.toJson(info.arguments()));
         return fields;
     }
 }

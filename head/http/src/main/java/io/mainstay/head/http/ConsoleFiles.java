@@ -18,12 +18,12 @@ import java.util.Map;
 /// nothing of this node and are given to everybody; the page itself has to sign in for what it shows. Immutable, thread-safe.
 public final class ConsoleFiles {
 
-    private static final String LIST = "files.sha256";
+    private static final String MANIFEST = "files.sha256";
 
     /// A name below it contains the hash of its content.
-    private static final String HASHED = "/assets/";
+    private static final String HASHED_ASSETS_PREFIX = "/assets/";
 
-    private static final String POLICY =
+    private static final String CONTENT_SECURITY_POLICY =
             "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none';"
                     + " require-trusted-types-for 'script'; trusted-types 'none'";
 
@@ -38,7 +38,7 @@ public final class ConsoleFiles {
     private final Map<String, ServedFile> files;
 
     private record ServedFile(
-            String contentType, String etag, String cacheControl, Buffer plain, Buffer packed) {}
+            String contentType, String etag, String cacheControl, Buffer plain, Buffer gzipped) {}
 
     private ConsoleFiles(Map<String, ServedFile> files) {
         this.files = Map.copyOf(files);
@@ -53,10 +53,10 @@ public final class ConsoleFiles {
     ///
     /// @param root a folder with a list `files.sha256` in the format of `sha256sum`
     /// @throws UncheckedIOException if the list or a file of it is missing
-    public static ConsoleFiles at(String root) {
+    public static ConsoleFiles load(String root) {
         Map<String, ServedFile> files = new HashMap<>();
-        String list = new String(read(root + "/" + LIST), StandardCharsets.UTF_8);
-        list.lines()
+        String manifest = new String(read(root + "/" + MANIFEST), StandardCharsets.UTF_8);
+        manifest.lines()
                 .forEach(
                         line -> {
                             String[] parts = line.split(" {2}", 2);
@@ -75,9 +75,9 @@ public final class ConsoleFiles {
         return new ServedFile(
                 TYPES.getOrDefault(extension, "application/octet-stream"),
                 "\"" + hash + "\"",
-                path.startsWith(HASHED) ? "public, max-age=31536000, immutable" : "no-cache",
+                path.startsWith(HASHED_ASSETS_PREFIX) ? "public, max-age=31536000, immutable" : "no-cache",
                 Buffer.buffer(bytes),
-                Buffer.buffer(Gzip.pack(bytes)));
+                Buffer.buffer(Gzip.compress(bytes)));
     }
 
     private static byte[] read(String resource) {
@@ -94,7 +94,7 @@ public final class ConsoleFiles {
     /// Answers a request for a file of the page.
     ///
     /// @return false if it is for something else; then nothing was done
-    boolean answer(HttpServerRequest request) {
+    boolean serve(HttpServerRequest request) {
         ServedFile file = files.get(request.path());
         boolean head = request.method() == HttpMethod.HEAD;
         if (file == null || !(head || request.method() == HttpMethod.GET)) {
@@ -105,7 +105,7 @@ public final class ConsoleFiles {
                         .putHeader("ETag", file.etag())
                         .putHeader("Cache-Control", file.cacheControl())
                         .putHeader("Vary", "Accept-Encoding")
-                        .putHeader("Content-Security-Policy", POLICY)
+                        .putHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY)
                         .putHeader("X-Content-Type-Options", "nosniff")
                         .putHeader("X-Frame-Options", "DENY")
                         .putHeader("Referrer-Policy", "no-referrer");
@@ -114,10 +114,10 @@ public final class ConsoleFiles {
             return true;
         }
         String accepted = request.getHeader("Accept-Encoding");
-        boolean packs = accepted != null && accepted.contains("gzip");
-        Buffer body = packs ? file.packed() : file.plain();
+        boolean gzip = accepted != null && accepted.contains("gzip");
+        Buffer body = gzip ? file.gzipped() : file.plain();
         response.putHeader("Content-Type", file.contentType());
-        if (packs) {
+        if (gzip) {
             response.putHeader("Content-Encoding", "gzip");
         }
         if (head) {

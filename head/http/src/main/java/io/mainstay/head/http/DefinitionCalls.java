@@ -1,8 +1,8 @@
 package io.mainstay.head.http;
 
-import io.mainstay.head.base.Definitions;
-import io.mainstay.head.base.Definitions.Loaded;
-import io.mainstay.head.web.Bodies;
+import io.mainstay.head.base.BrokerDefinitions;
+import io.mainstay.head.base.BrokerDefinitions.ImportResult;
+import io.mainstay.head.web.RequestBodyReader;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -25,81 +25,81 @@ final class DefinitionCalls {
     private final AdminServices services;
 
     /// `null`: this node serves no messaging.
-    private final @Nullable Definitions definitions;
+    private final @Nullable BrokerDefinitions definitions;
 
     DefinitionCalls(AdminServices services) {
         this.services = services;
         this.definitions = services.definitions();
     }
 
-    List<Route> routes() {
+    List<AdminRoute> routes() {
         return List.of(
-                new Route(HttpMethod.GET, PATH, Right.USERS, this::export),
-                new Route(HttpMethod.POST, PATH, Right.USERS, this::load));
+                new AdminRoute(HttpMethod.GET, PATH, AdminPermission.ADMINISTER, this::export),
+                new AdminRoute(HttpMethod.POST, PATH, AdminPermission.ADMINISTER, this::load));
     }
 
     private void export(AdminRequest request) {
-        Definitions present = definitions;
-        if (present == null) {
-            none(request);
+        BrokerDefinitions service = definitions;
+        if (service == null) {
+            respondUnavailable(request);
         } else {
-            Audit.note(request.principal(), "export of definitions", "done");
-            request.answer(200, present.export());
+            AdminAuditLog.log(request.principal(), "export of definitions", "done");
+            request.respond(200, service.export());
         }
     }
 
-    private static void none(AdminRequest request) {
-        request.error(503, "messaging", "this node serves no messaging", "");
+    private static void respondUnavailable(AdminRequest request) {
+        request.respondError(503, "messaging", "this node serves no messaging", "");
     }
 
     private void load(AdminRequest request) {
-        Definitions present = definitions;
-        if (present == null) {
-            none(request);
+        BrokerDefinitions service = definitions;
+        if (service == null) {
+            respondUnavailable(request);
             return;
         }
-        Bodies.read(
+        RequestBodyReader.read(
                 request.http(),
                 BODY_BYTES,
                 bytes -> {
                     Context loop = Vertx.currentContext();
-                    boolean open = !services.access().isAuthRequired();
-                    present.load(
+                    boolean wasOpen = !services.access().isAuthRequired();
+                    service.load(
                                     bytes,
-                                    request.principal().shown(),
+                                    request.principal().displayName(),
                                     task -> loop.runOnContext(ignored -> task.run()))
                             .whenComplete(
-                                    (loaded, failed) ->
+                                    (loaded, failure) ->
                                             loop.runOnContext(
                                                     ignored ->
-                                                            answer(request, open, loaded, failed)));
+                                                            respond(request, wasOpen, loaded, failure)));
                 });
     }
 
     /// @param wasOpen whether messaging asked nobody for credentials before
-    private void answer(
+    private void respond(
             AdminRequest request,
             boolean wasOpen,
-            @Nullable Loaded loaded,
-            @Nullable Throwable failed) {
+            @Nullable ImportResult loaded,
+            @Nullable Throwable failure) {
         if (loaded == null) {
-            LOG.error("Definitions could not be loaded", failed);
-            request.error(500, "fault", "see the node's log", "");
-        } else if (!loaded.unreadable().isEmpty()) {
-            request.error(
+            LOG.error("Definitions could not be loaded", failure);
+            request.respondError(500, "fault", "see the node's log", "");
+        } else if (!loaded.parseError().isEmpty()) {
+            request.respondError(
                     400,
                     "definitions",
-                    loaded.unreadable(),
+                    loaded.parseError(),
                     "a file that RabbitMQ or this node exported");
         } else {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("items", loaded.items());
-            fields.put("leftOut", loaded.leftOut());
-            fields.put("refused", loaded.refused());
+            fields.put("leftOut", loaded.skipped());
+            fields.put("refused", loaded.rejected());
             if (wasOpen && services.access().isAuthRequired()) {
-                fields.put("closed", NodeCalls.closedByUsers(services));
+                fields.put("closed", NodeCalls.headsClosedByUsers(services));
             }
-            request.answer(200, fields);
+            request.respond(200, fields);
         }
     }
 }

@@ -13,7 +13,7 @@ import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.route.RouteExplanation;
 import io.mainstay.gateway.route.Router;
-import io.mainstay.head.web.Bodies;
+import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceRegistry;
@@ -34,7 +34,7 @@ final class GatewayCalls {
     private static final String ROUTES = "/api/v1/gateway/routes";
     private static final String ROUTE = ROUTES + "/{route}";
     private static final String VERSIONS = "/api/v1/gateway/versions";
-    private static final int ROUTE_BYTES = 64 << 10;
+    private static final int MAX_ROUTE_BYTES = 64 << 10;
 
     private final @Nullable Gateway gateway;
     private final ServiceRegistry registry;
@@ -47,53 +47,53 @@ final class GatewayCalls {
         this.clock = clock;
     }
 
-    private interface GatewayCall {
+    private interface GatewayHandler {
         void run(AdminRequest request, Gateway gateway) throws BadRequestException;
     }
 
-    List<Route> routes() {
+    List<AdminRoute> routes() {
         return List.of(
-                route(HttpMethod.GET, ROUTES, Right.READ, GatewayCalls::list),
-                route(HttpMethod.GET, ROUTE, Right.READ, GatewayCalls::show),
-                route(HttpMethod.PUT, ROUTE, Right.CHANGE, GatewayCalls::put),
-                route(HttpMethod.DELETE, ROUTE, Right.CHANGE, GatewayCalls::delete),
+                route(HttpMethod.GET, ROUTES, AdminPermission.READ, GatewayCalls::list),
+                route(HttpMethod.GET, ROUTE, AdminPermission.READ, GatewayCalls::show),
+                route(HttpMethod.PUT, ROUTE, AdminPermission.CHANGE, GatewayCalls::put),
+                route(HttpMethod.DELETE, ROUTE, AdminPermission.CHANGE, GatewayCalls::delete),
                 route(
                         HttpMethod.POST,
                         "/api/v1/gateway/import",
-                        Right.CHANGE,
+                        AdminPermission.CHANGE,
                         GatewayCalls::importFile),
-                route(HttpMethod.POST, "/api/v1/gateway/explain", Right.READ, this::explain),
+                route(HttpMethod.POST, "/api/v1/gateway/explain", AdminPermission.READ, this::explain),
                 route(
                         HttpMethod.GET,
                         "/api/v1/gateway/policies/{service}",
-                        Right.READ,
-                        GatewayCalls::policy),
-                route(HttpMethod.GET, VERSIONS, Right.READ, GatewayCalls::versions),
+                        AdminPermission.READ,
+                        GatewayCalls::showCallPolicy),
+                route(HttpMethod.GET, VERSIONS, AdminPermission.READ, GatewayCalls::listVersions),
                 route(
                         HttpMethod.POST,
                         VERSIONS + "/{revision}",
-                        Right.CHANGE,
+                        AdminPermission.CHANGE,
                         GatewayCalls::restore));
     }
 
-    private Route route(HttpMethod method, String path, Right right, GatewayCall call) {
-        return new Route(
+    private AdminRoute route(HttpMethod method, String path, AdminPermission permission, GatewayHandler handler) {
+        return new AdminRoute(
                 method,
                 path,
-                right,
+                permission,
                 request -> {
-                    Gateway present = gateway;
-                    if (present == null) {
-                        request.error(503, "gateway", "this node has no gateway", "");
+                    Gateway service = gateway;
+                    if (service == null) {
+                        request.respondError(503, "gateway", "this node has no gateway", "");
                     } else {
-                        call.run(request, present);
+                        handler.run(request, service);
                     }
                 });
     }
 
     /// `name` looks into everything that was written of a route but its metadata.
-    private static Paging<io.mainstay.gateway.route.Route> paging(RouteVeil veil) {
-        return new Paging<>(
+    private static ListPager<io.mainstay.gateway.route.Route> paging(RouteRedactor redactor) {
+        return new ListPager<>(
                 route ->
                         String.join(
                                 " ",
@@ -111,13 +111,13 @@ final class GatewayCalls {
                         Comparator.comparingLong(route -> route.metrics().inFlight()),
                         "p99Ms",
                         Comparator.comparingDouble(route -> route.metrics().percentileMs(0.99))),
-                route -> GatewayJson.row(route, veil));
+                route -> GatewayJson.summary(route, redactor));
     }
 
     private static void list(AdminRequest request, Gateway gateway) throws BadRequestException {
         var router = gateway.router();
-        paging(RouteVeil.of(request.principal()))
-                .answer(
+        paging(RouteRedactor.of(request.principal()))
+                .respond(
                         request,
                         router.routes(),
                         Map.of(
@@ -128,45 +128,45 @@ final class GatewayCalls {
     }
 
     private static void show(AdminRequest request, Gateway gateway) {
-        String id = request.name(0);
+        String id = request.pathParam(0);
         gateway.router().routes().stream()
                 .filter(route -> route.id().equals(id))
                 .findFirst()
                 .ifPresentOrElse(
                         route ->
-                                request.answer(
+                                request.respond(
                                         200,
-                                        GatewayJson.whole(
-                                                route, RouteVeil.of(request.principal()))),
-                        () -> request.error(404, "no-route", "there is no route '" + id + "'", ""));
+                                        GatewayJson.details(
+                                                route, RouteRedactor.of(request.principal()))),
+                        () -> request.respondError(404, "no-route", "there is no route '" + id + "'", ""));
     }
 
     /// That of the first route that leads to the service.
-    private static void policy(AdminRequest request, Gateway gateway) {
-        String service = request.name(0);
+    private static void showCallPolicy(AdminRequest request, Gateway gateway) {
+        String service = request.pathParam(0);
         Router router = gateway.router();
         router.routes().stream()
                 .filter(route -> route.uri().scheme().equals("lb"))
                 .filter(route -> route.uri().host().equalsIgnoreCase(service))
                 .findFirst()
                 .ifPresentOrElse(
-                        route -> request.answer(200, CallPolicyJson.of(route, router)),
+                        route -> request.respond(200, CallPolicyJson.of(route, router)),
                         () ->
-                                request.error(
+                                request.respondError(
                                         404, "no-route", "no route leads to lb://" + service, ""));
     }
 
-    private static ChangeInfo change(AdminRequest request, String what, String digest) {
-        return new ChangeInfo(request.principal().name(), what, digest);
+    private static ChangeInfo change(AdminRequest request, String description, String digest) {
+        return new ChangeInfo(request.principal().name(), description, digest);
     }
 
     private static void put(AdminRequest request, Gateway gateway) {
-        String id = request.name(0);
-        request.body(
-                ROUTE_BYTES,
+        String id = request.pathParam(0);
+        request.readBody(
+                MAX_ROUTE_BYTES,
                 body -> {
-                    RouteDefinition route = GatewayJson.route(id, body);
-                    answer(
+                    RouteDefinition route = GatewayJson.parseRoute(id, body);
+                    respond(
                             request,
                             gateway.put(route, change(request, "route " + id, "")),
                             "route " + id,
@@ -175,16 +175,16 @@ final class GatewayCalls {
     }
 
     private static void delete(AdminRequest request, Gateway gateway) {
-        String what = "removal of route " + request.name(0);
-        answer(
+        String description = "removal of route " + request.pathParam(0);
+        respond(
                 request,
-                gateway.remove(request.name(0), change(request, what, "")),
-                what,
+                gateway.remove(request.pathParam(0), change(request, description, "")),
+                description,
                 List.of());
     }
 
-    private static void versions(AdminRequest request, Gateway gateway) {
-        request.answer(
+    private static void listVersions(AdminRequest request, Gateway gateway) {
+        request.respond(
                 200,
                 Map.of(
                         "items",
@@ -195,15 +195,15 @@ final class GatewayCalls {
     }
 
     private static void restore(AdminRequest request, Gateway gateway) throws BadRequestException {
-        String text = request.name(0);
+        String text = request.pathParam(0);
         if (!text.matches("\\d{1,18}")) {
             throw new BadRequestException("revision", "revision is '" + text + "'", "a number");
         }
-        String what = "return to revision " + text;
-        answer(
+        String description = "return to revision " + text;
+        respond(
                 request,
-                gateway.restore(Long.parseLong(text), change(request, what, "")),
-                what,
+                gateway.restore(Long.parseLong(text), change(request, description, "")),
+                description,
                 List.of());
     }
 
@@ -211,8 +211,8 @@ final class GatewayCalls {
     private static void importFile(AdminRequest request, Gateway gateway)
             throws BadRequestException {
         String name = request.query("file", "routes.yaml");
-        boolean adds = request.query("add", "false").equals("true");
-        boolean tries = request.query("dryRun", "false").equals("true");
+        boolean merge = request.query("add", "false").equals("true");
+        boolean dryRun = request.query("dryRun", "false").equals("true");
         Map<String, String> variables = new LinkedHashMap<>();
         for (String set : request.http().params().getAll("set")) {
             int equals = set.indexOf('=');
@@ -221,12 +221,12 @@ final class GatewayCalls {
             }
             variables.put(set.substring(0, equals), set.substring(equals + 1));
         }
-        Bodies.read(
+        RequestBodyReader.read(
                 request.http(),
                 GatewayLimits.MAX_FILE_BYTES,
                 bytes -> {
                     // The merged plan is stored only if this version is still the present one.
-                    PlanVersion base = adds ? gateway.versions().getLast() : null;
+                    PlanVersion base = merge ? gateway.versions().getLast() : null;
                     // Ten thousand routes take longer than an event loop may.
                     Vertx.currentContext()
                             .owner()
@@ -239,79 +239,79 @@ final class GatewayCalls {
                                                     base == null ? null : base.plan()),
                                     false)
                             .onSuccess(
-                                    reading -> take(request, gateway, name, reading, base, tries))
+                                    parsed -> applyImport(request, gateway, name, parsed, base, dryRun))
                             .onFailure(
-                                    failed ->
-                                            request.error(
-                                                    500, "fault", String.valueOf(failed), ""));
+                                    failure ->
+                                            request.respondError(
+                                                    500, "fault", String.valueOf(failure), ""));
                 });
     }
 
-    private static void take(
+    private static void applyImport(
             AdminRequest request,
             Gateway gateway,
             String name,
-            ReadResult reading,
+            ReadResult parsed,
             @Nullable PlanVersion base,
-            boolean tries) {
-        List<String> notes = remarks(reading.notes(), name);
-        List<String> problems = remarks(reading.problems(), name);
-        if (tries) {
-            request.answer(
+            boolean dryRun) {
+        List<String> notes = formatRemarks(parsed.notes(), name);
+        List<String> problems = formatRemarks(parsed.problems(), name);
+        if (dryRun) {
+            request.respond(
                     200,
                     Map.of(
                             "routes",
-                            reading.routesInFile(),
+                            parsed.routesInFile(),
                             "problems",
                             problems,
                             "notes",
                             notes,
                             "profiles",
-                            reading.profiles()));
+                            parsed.profiles()));
         } else if (!problems.isEmpty()) {
-            refused(request, 400, "routes", problems);
+            respondRejected(request, 400, "routes", problems);
         } else {
-            String what = (base != null ? "import of more from " : "import of ") + name;
-            answer(
+            String description = (base != null ? "import of more from " : "import of ") + name;
+            respond(
                     request,
                     gateway.replace(
-                            reading.plan(),
+                            parsed.plan(),
                             base == null ? -1 : base.revision(),
-                            change(request, what, "")),
-                    what,
+                            change(request, description, "")),
+                    description,
                     notes);
         }
     }
 
-    private static List<String> remarks(List<Diagnostic> remarks, String name) {
+    private static List<String> formatRemarks(List<Diagnostic> remarks, String name) {
         return remarks.stream().map(remark -> remark.format(name)).toList();
     }
 
-    private static void answer(
+    private static void respond(
             AdminRequest request,
             CompletableFuture<GatewayOutcome> outcome,
-            String what,
+            String description,
             List<String> notes) {
-        var answer =
+        var response =
                 request.<GatewayOutcome>onLoop(
-                        made -> {
-                            switch (made) {
+                        result -> {
+                            switch (result) {
                                 case GatewayOutcome.Done done ->
-                                        request.answer(200, GatewayJson.done(done, notes));
-                                case GatewayOutcome.Rejected(var reason, List<String> sentences) ->
-                                        refused(request, status(reason), reason.name(), sentences);
+                                        request.respond(200, GatewayJson.changeResult(done, notes));
+                                case GatewayOutcome.Rejected(var reason, List<String> problems) ->
+                                        respondRejected(request, status(reason), reason.name(), problems);
                                 case GatewayOutcome.Unknown(String message) ->
-                                        request.error(
+                                        request.respondError(
                                                 503, "UNKNOWN", message, "the same call again");
                             }
                         });
         outcome.thenAccept(
-                made -> {
-                    Audit.note(
+                result -> {
+                    AdminAuditLog.log(
                             request.principal(),
-                            what,
-                            made instanceof GatewayOutcome.Done ? "done" : made);
-                    answer.accept(made);
+                            description,
+                            result instanceof GatewayOutcome.Done ? "done" : result);
+                    response.accept(result);
                 });
     }
 
@@ -324,15 +324,15 @@ final class GatewayCalls {
         };
     }
 
-    private static void refused(
-            AdminRequest request, int status, String code, List<String> sentences) {
-        String more = sentences.size() > 1 ? " (and " + (sentences.size() - 1) + " more)" : "";
+    private static void respondRejected(
+            AdminRequest request, int status, String code, List<String> problems) {
+        String more = problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : "";
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("code", code);
-        fields.put("message", sentences.getFirst() + more);
+        fields.put("message", problems.getFirst() + more);
         fields.put("allowed", "");
-        fields.put("problems", sentences);
-        request.answer(status, fields);
+        fields.put("problems", problems);
+        request.respond(status, fields);
     }
 
     private boolean isRegistered(String service) {
@@ -341,16 +341,16 @@ final class GatewayCalls {
 
     /// What would become of a request: `{"method": "GET", "url": "http://shop.example/orders/42", "headers": {"X-User": "ann"}}`.
     private void explain(AdminRequest request, Gateway gateway) {
-        request.body(
-                ROUTE_BYTES,
+        request.readBody(
+                MAX_ROUTE_BYTES,
                 body -> {
-                    GatewayRequest asked = GatewayJson.request(body, clock.wallMs());
-                    RouteExplanation explained =
+                    GatewayRequest simulated = GatewayJson.parseRequest(body, clock.wallMs());
+                    RouteExplanation explanation =
                             RouteExplanation.of(
-                                    gateway.router(), asked, new LocalRateLimiter(clock), this::isRegistered);
-                    request.answer(
+                                    gateway.router(), simulated, new LocalRateLimiter(clock), this::isRegistered);
+                    request.respond(
                             200,
-                            GatewayJson.explanation(explained, RouteVeil.of(request.principal())));
+                            GatewayJson.explanation(explanation, RouteRedactor.of(request.principal())));
                 });
     }
 }

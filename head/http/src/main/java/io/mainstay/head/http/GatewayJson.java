@@ -24,30 +24,30 @@ import java.util.function.ToLongFunction;
 /// The shapes of routes in the admin API.
 final class GatewayJson {
 
-    private static final int MOST_CLAUSES = 200;
+    private static final int MAX_CLAUSES = 200;
 
     private GatewayJson() {}
 
-    private static List<String> texts(List<Clause> clauses) {
+    private static List<String> toStrings(List<Clause> clauses) {
         return clauses.stream().map(Clause::text).toList();
     }
 
-    static Map<String, Object> row(Route route, RouteVeil veil) {
+    static Map<String, Object> summary(Route route, RouteRedactor redactor) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("id", route.id());
         fields.put("uri", route.definition().uri());
         fields.put("order", route.definition().order());
-        fields.put("predicates", texts(route.definition().predicates()));
-        fields.put("filters", route.definition().filters().stream().map(veil::filter).toList());
-        RouteMetrics figures = route.metrics();
-        fields.put("requests", figures.requests());
-        fields.put("running", figures.inFlight());
-        fields.put("clientErrors", figures.responses(4));
-        fields.put("serverErrors", figures.responses(5));
-        fields.put("retries", figures.retries());
-        fields.put("medianMs", figures.percentileMs(0.5));
-        fields.put("p99Ms", figures.percentileMs(0.99));
-        fields.put("times", figures.latencyHistogram());
+        fields.put("predicates", toStrings(route.definition().predicates()));
+        fields.put("filters", route.definition().filters().stream().map(redactor::redactFilter).toList());
+        RouteMetrics stats = route.metrics();
+        fields.put("requests", stats.requests());
+        fields.put("running", stats.inFlight());
+        fields.put("clientErrors", stats.responses(4));
+        fields.put("serverErrors", stats.responses(5));
+        fields.put("retries", stats.retries());
+        fields.put("medianMs", stats.percentileMs(0.5));
+        fields.put("p99Ms", stats.percentileMs(0.99));
+        fields.put("times", stats.latencyHistogram());
         return fields;
     }
 
@@ -55,26 +55,26 @@ final class GatewayJson {
     static Map<String, Object> totals(List<Route> routes) {
         long[] times = new long[20];
         for (Route route : routes) {
-            long[] its = route.metrics().latencyHistogram();
-            for (int i = 0; i < its.length; i++) {
-                times[i] += its[i];
+            long[] routeTimes = route.metrics().latencyHistogram();
+            for (int i = 0; i < routeTimes.length; i++) {
+                times[i] += routeTimes[i];
             }
         }
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("requests", sum(routes, RouteMetrics::requests));
         fields.put("running", sum(routes, RouteMetrics::inFlight));
-        fields.put("clientErrors", sum(routes, figures -> figures.responses(4)));
-        fields.put("serverErrors", sum(routes, figures -> figures.responses(5)));
+        fields.put("clientErrors", sum(routes, stats -> stats.responses(4)));
+        fields.put("serverErrors", sum(routes, stats -> stats.responses(5)));
         fields.put("times", times);
         return fields;
     }
 
-    private static long sum(List<Route> routes, ToLongFunction<RouteMetrics> figure) {
-        return routes.stream().mapToLong(route -> figure.applyAsLong(route.metrics())).sum();
+    private static long sum(List<Route> routes, ToLongFunction<RouteMetrics> metric) {
+        return routes.stream().mapToLong(route -> metric.applyAsLong(route.metrics())).sum();
     }
 
-    static Map<String, Object> whole(Route route, RouteVeil veil) {
-        Map<String, Object> fields = row(route, veil);
+    static Map<String, Object> details(Route route, RouteRedactor redactor) {
+        Map<String, Object> fields = summary(route, redactor);
         fields.put("metadata", route.definition().metadata());
         fields.put("connectTimeoutMs", route.connectTimeoutMs());
         fields.put("responseTimeoutMs", route.responseTimeoutMs());
@@ -93,7 +93,7 @@ final class GatewayJson {
         return fields;
     }
 
-    static Map<String, Object> done(GatewayOutcome.Done done, List<String> notes) {
+    static Map<String, Object> changeResult(GatewayOutcome.Done done, List<String> notes) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("revision", done.version().revision());
         fields.put("routes", done.version().plan().routes().size());
@@ -104,37 +104,37 @@ final class GatewayJson {
         return fields;
     }
 
-    static RouteDefinition route(String id, JsonBody body) throws BadRequestException {
-        String uri = body.neededText("uri");
-        int order = body.number("order", Integer.MIN_VALUE, Integer.MAX_VALUE, 0);
-        List<Clause> predicates = clauses(body, "predicates");
-        List<Clause> filters = clauses(body, "filters");
-        TreeMap<String, String> metadata = new TreeMap<>(body.texts("metadata"));
-        body.noOthers();
+    static RouteDefinition parseRoute(String id, JsonRequestBody body) throws BadRequestException {
+        String uri = body.requiredString("uri");
+        int order = body.intValue("order", Integer.MIN_VALUE, Integer.MAX_VALUE, 0);
+        List<Clause> predicates = parseClauses(body, "predicates");
+        List<Clause> filters = parseClauses(body, "filters");
+        TreeMap<String, String> metadata = new TreeMap<>(body.stringMap("metadata"));
+        body.rejectUnknownFields();
         return new RouteDefinition(id, uri, order, predicates, filters, metadata);
     }
 
-    private static List<Clause> clauses(JsonBody body, String name) throws BadRequestException {
+    private static List<Clause> parseClauses(JsonRequestBody body, String name) throws BadRequestException {
         List<Clause> clauses = new ArrayList<>();
-        for (Object one : body.textsOrObjects(name, MOST_CLAUSES)) {
-            if (one instanceof String text) {
+        for (Object item : body.stringsOrObjects(name, MAX_CLAUSES)) {
+            if (item instanceof String text) {
                 clauses.add(Clause.of(text));
-            } else if (one instanceof JsonBody object) {
-                String clause = object.neededText("name");
-                clauses.add(new Clause(clause, new LinkedHashMap<>(object.scalars("args"))));
-                object.noOthers();
+            } else if (item instanceof JsonRequestBody object) {
+                String clause = object.requiredString("name");
+                clauses.add(new Clause(clause, new LinkedHashMap<>(object.scalarMap("args"))));
+                object.rejectUnknownFields();
             }
         }
         return clauses;
     }
 
     /// A request that somebody thinks of.
-    static GatewayRequest request(JsonBody body, long nowMs) throws BadRequestException {
-        String method = body.text("method", "GET").toUpperCase(Locale.ROOT);
-        String text = body.neededText("url");
-        Map<String, String> headers = body.texts("headers");
-        String client = body.text("client", "127.0.0.1");
-        body.noOthers();
+    static GatewayRequest parseRequest(JsonRequestBody body, long nowMs) throws BadRequestException {
+        String method = body.string("method", "GET").toUpperCase(Locale.ROOT);
+        String text = body.requiredString("url");
+        Map<String, String> headers = body.stringMap("headers");
+        String client = body.string("client", "127.0.0.1");
+        body.rejectUnknownFields();
         try {
             URI url = URI.create(text);
             String path = url.getRawPath();
@@ -165,37 +165,37 @@ final class GatewayJson {
                     "https".equals(url.getScheme()),
                     Math.max(0, url.getPort()),
                     nowMs);
-        } catch (IllegalArgumentException notAnAddress) {
+        } catch (IllegalArgumentException invalid) {
             throw new BadRequestException("url", "url is '" + text + "'", "http://host/path?query");
         }
     }
 
-    static Map<String, Object> explanation(RouteExplanation explained, RouteVeil veil) {
+    static Map<String, Object> explanation(RouteExplanation explanation, RouteRedactor redactor) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        Route route = explained.route();
+        Route route = explanation.route();
         fields.put("route", route == null ? "" : route.id());
-        fields.put("answer", explained.directStatus());
-        fields.put("target", veil.address(explained.target()));
+        fields.put("answer", explanation.directStatus());
+        fields.put("target", redactor.redactQuery(explanation.target()));
         fields.put("longestMs", route == null ? 0 : route.worstCase().ms());
         fields.put("longest", route == null ? List.of() : route.worstCase().parts());
-        fields.put("predicates", explained.predicates());
-        fields.put("variables", explained.variables());
+        fields.put("predicates", explanation.predicates());
+        fields.put("variables", explanation.variables());
         fields.put(
                 "filters",
-                explained.steps().stream()
+                explanation.steps().stream()
                         .map(
                                 step ->
                                         Map.of(
                                                 "filter",
-                                                veil.filter(step.filter()),
+                                                redactor.redactFilter(step.filter()),
                                                 "changes",
-                                                veil.changes(step.requestChanges()),
+                                                redactor.redactChanges(step.requestChanges()),
                                                 "onAnswer",
                                                 step.responseChanges()))
                         .toList());
         fields.put(
                 "passedOver",
-                explained.nearMatches().stream()
+                explanation.nearMatches().stream()
                         .map(
                                 near ->
                                         Map.of(

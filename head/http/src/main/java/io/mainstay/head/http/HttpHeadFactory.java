@@ -8,15 +8,15 @@ import io.mainstay.common.setting.SettingValues;
 import io.mainstay.console.ConsolePage;
 import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.gateway.api.Gateway;
-import io.mainstay.head.base.ClusterStatus;
-import io.mainstay.head.base.Definitions;
+import io.mainstay.head.base.ClusterAdmin;
+import io.mainstay.head.base.BrokerDefinitions;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.NodeBackup;
 import io.mainstay.head.base.NodeStatus;
-import io.mainstay.head.base.ServerCommands;
+import io.mainstay.head.base.ZooKeeperAdminCommands;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.log.api.ConsumerGroupAdmin;
@@ -61,8 +61,8 @@ public final class HttpHeadFactory implements HeadFactory {
         try {
             publicUrl(values);
             return List.of();
-        } catch (IllegalArgumentException unusable) {
-            return List.of(new SettingViolation(PUBLIC_URL, PUBLIC_URL + ": " + unusable.getMessage()));
+        } catch (IllegalArgumentException invalid) {
+            return List.of(new SettingViolation(PUBLIC_URL, PUBLIC_URL + ": " + invalid.getMessage()));
         }
     }
 
@@ -87,13 +87,13 @@ public final class HttpHeadFactory implements HeadFactory {
                         services.get(PushEngine.class),
                         services.get(AccessControl.class),
                         node::overview,
-                        node::ready,
+                        node::isReady,
                         node::metrics,
                         context.platform().clock(),
                         context.loopback(),
                         services.get(PublishAlarm.class)::activeReason,
                         services.find(Messaging.class).orElse(null),
-                        services.find(Definitions.class).orElse(null),
+                        services.find(BrokerDefinitions.class).orElse(null),
                         node::history,
                         publicUrl,
                         services.find(Gateway.class).orElse(null),
@@ -101,13 +101,13 @@ public final class HttpHeadFactory implements HeadFactory {
                         services.find(GlobalTransactionCoordinator.class).orElse(null),
                         services.find(TopicStore.class).orElse(null),
                         services.find(ConsumerGroupAdmin.class).orElse(null),
-                        services.find(ClusterStatus.class).orElse(null),
+                        services.find(ClusterAdmin.class).orElse(null),
                         services.find(CoordinationTrees.class).orElse(null),
-                        () -> services.find(ServerCommands.class).orElse(null));
+                        () -> services.find(ZooKeeperAdminCommands.class).orElse(null));
         return HttpHead.start(
                 WebServerConfig.of(context, PORT),
                 admin,
-                ConsoleFiles.at(ConsolePage.ROOT),
+                ConsoleFiles.load(ConsolePage.ROOT),
                 context.authenticator(),
                 services.get(Vertx.class));
     }

@@ -15,50 +15,50 @@ import java.util.Map;
 final class IdCalls {
 
     private static final int BODY_BYTES = 1 << 10;
-    private static final int MOST_SPAN_MS = 60_000;
+    private static final int MAX_SPAN_MS = 60_000;
 
-    List<Route> routes(CoordinationDoor door) {
-        return List.of(door.route(HttpMethod.POST, "ids", Right.LOCK, IdCalls::make));
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
+        return List.of(factory.route(HttpMethod.POST, "ids", AdminPermission.LOCK, IdCalls::generate));
     }
 
     /// Some ids as texts, since JSON's numbers are too short for them in many languages; or a stretch for who makes them without asking.
-    private static void make(AdminRequest request, Coordination coordination) {
-        IdAllocator here = coordination.ids();
-        request.body(
+    private static void generate(AdminRequest request, Coordination coordination) {
+        IdAllocator generator = coordination.ids();
+        request.readBody(
                 BODY_BYTES,
                 body -> {
-                    int spanMs = body.number("spanMs", 0, MOST_SPAN_MS, 0);
-                    int count = body.number("count", 1, IdAllocator.MAX_IDS_PER_CALL, 1);
-                    body.noOthers();
+                    int spanMs = body.intValue("spanMs", 0, MAX_SPAN_MS, 0);
+                    int count = body.intValue("count", 1, IdAllocator.MAX_IDS_PER_CALL, 1);
+                    body.rejectUnknownFields();
                     if (spanMs > 0) {
-                        here.reserveSpan(spanMs, request.onLoop(span -> spanned(request, span)));
+                        generator.reserveSpan(spanMs, request.onLoop(span -> respondSpan(request, span)));
                     } else {
-                        here.next(count, request.onLoop(made -> made(request, made)));
+                        generator.next(count, request.onLoop(ids -> respondIds(request, ids)));
                     }
                 });
     }
 
-    private static void spanned(AdminRequest request, @Nullable IdSpan span) {
+    private static void respondSpan(AdminRequest request, @Nullable IdSpan span) {
         if (span == null) {
-            unavailable(request);
+            respondUnavailable(request);
             return;
         }
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("worker", span.worker());
         fields.put("fromMs", span.fromMs());
         fields.put("untilMs", span.untilMs());
-        request.answer(200, fields);
+        request.respond(200, fields);
     }
 
-    private static void made(AdminRequest request, @Nullable List<Long> made) {
-        if (made == null) {
-            unavailable(request);
+    private static void respondIds(AdminRequest request, @Nullable List<Long> ids) {
+        if (ids == null) {
+            respondUnavailable(request);
         } else {
-            request.answer(200, Map.of("ids", made.stream().map(String::valueOf).toList()));
+            request.respond(200, Map.of("ids", ids.stream().map(String::valueOf).toList()));
         }
     }
 
-    private static void unavailable(AdminRequest request) {
-        request.error(503, "UNAVAILABLE", "no ids can be made now; the same call again", "");
+    private static void respondUnavailable(AdminRequest request) {
+        request.respondError(503, "UNAVAILABLE", "no ids can be made now; the same call again", "");
     }
 }

@@ -19,91 +19,91 @@ record JobCalls(@Nullable JobScheduler jobs) {
 
     private static final int BODY_BYTES = 256 << 10;
 
-    private interface Served {
+    private interface JobHandler {
         void run(JobScheduler jobs, AdminRequest request) throws BadRequestException;
     }
 
-    List<Route> routes() {
+    List<AdminRoute> routes() {
         return List.of(
-                route(HttpMethod.GET, "", Right.READ, JobCalls::list),
-                route(HttpMethod.PUT, "/{job}", Right.CHANGE, JobCalls::put),
-                route(HttpMethod.DELETE, "/{job}", Right.CHANGE, JobCalls::remove));
+                route(HttpMethod.GET, "", AdminPermission.READ, JobCalls::list),
+                route(HttpMethod.PUT, "/{job}", AdminPermission.CHANGE, JobCalls::put),
+                route(HttpMethod.DELETE, "/{job}", AdminPermission.CHANGE, JobCalls::remove));
     }
 
-    private Route route(HttpMethod method, String below, Right right, Served call) {
-        return new Route(
+    private AdminRoute route(HttpMethod method, String subPath, AdminPermission permission, JobHandler handler) {
+        return new AdminRoute(
                 method,
-                "/api/v1/jobs" + below,
-                right,
+                "/api/v1/jobs" + subPath,
+                permission,
                 request -> {
                     if (jobs == null) {
-                        request.error(503, "jobs", "this node serves no jobs", "");
+                        request.respondError(503, "jobs", "this node serves no jobs", "");
                     } else {
-                        call.run(jobs, request);
+                        handler.run(jobs, request);
                     }
                 });
     }
 
-    private static void list(JobScheduler served, AdminRequest request) {
-        request.answer(200, Map.of("items", served.all().stream().map(JobCalls::fields).toList()));
+    private static void list(JobScheduler service, AdminRequest request) {
+        request.respond(200, Map.of("items", service.all().stream().map(JobCalls::toJson).toList()));
     }
 
-    private static Map<String, @Nullable Object> fields(ScheduledJob job) {
+    private static Map<String, @Nullable Object> toJson(ScheduledJob job) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("name", job.name());
         fields.put("schedule", job.schedule());
         fields.put("zone", job.zone());
         fields.put("target", job.target());
         fields.put("payload", job.payload());
-        fields.put("next", job.nextMs() == ScheduledJob.NEVER ? null : text(job.nextMs()));
-        fields.put("last", job.lastMs() == 0 ? null : text(job.lastMs()));
+        fields.put("next", job.nextMs() == ScheduledJob.NEVER ? null : formatTime(job.nextMs()));
+        fields.put("last", job.lastMs() == 0 ? null : formatTime(job.lastMs()));
         fields.put("lastTransaction", job.lastGid());
         return fields;
     }
 
-    private static String text(long unixMs) {
+    private static String formatTime(long unixMs) {
         return Instant.ofEpochMilli(unixMs).toString();
     }
 
-    private static void put(JobScheduler served, AdminRequest request) {
-        request.body(
+    private static void put(JobScheduler service, AdminRequest request) {
+        request.readBody(
                 BODY_BYTES,
                 body -> {
-                    ScheduledJob wish =
+                    ScheduledJob job =
                             new ScheduledJob(
-                                    request.name(0),
-                                    body.neededText("schedule"),
-                                    body.text("zone", "UTC"),
-                                    body.neededText("target"),
-                                    body.text("payload", "{}"),
+                                    request.pathParam(0),
+                                    body.requiredString("schedule"),
+                                    body.string("zone", "UTC"),
+                                    body.requiredString("target"),
+                                    body.string("payload", "{}"),
                                     request.principal().name(),
                                     ScheduledJob.NEVER,
                                     0,
                                     "");
-                    body.noOthers();
-                    change(request, "job " + wish.name() + " is set");
-                    served.put(wish, request.onLoop(outcome -> answer(request, outcome)));
+                    body.rejectUnknownFields();
+                    audit(request, "job " + job.name() + " is set");
+                    service.put(job, request.onLoop(outcome -> respond(request, outcome)));
                 });
     }
 
-    private static void remove(JobScheduler served, AdminRequest request) {
-        change(request, "job " + request.name(0) + " is removed");
-        served.remove(request.name(0), request.onLoop(outcome -> answer(request, outcome)));
+    private static void remove(JobScheduler service, AdminRequest request) {
+        audit(request, "job " + request.pathParam(0) + " is removed");
+        service.remove(request.pathParam(0), request.onLoop(outcome -> respond(request, outcome)));
     }
 
-    private static void change(AdminRequest request, String what) {
-        Audit.note(request.principal(), what, "asked for");
+    private static void audit(AdminRequest request, String action) {
+        AdminAuditLog.log(request.principal(), action, "asked for");
     }
 
-    private static void answer(AdminRequest request, JobOutcome outcome) {
+    private static void respond(AdminRequest request, JobOutcome outcome) {
         switch (outcome) {
-            case JobOutcome.Done _ -> request.answer(200, Map.of("name", request.name(0)));
+            case JobOutcome.Done _ -> request.respond(200, Map.of("name", request.pathParam(0)));
             case JobOutcome.NotFound _ ->
-                    request.error(404, "no-job", "there is no job '" + request.name(0) + "'", "");
-            case JobOutcome.Rejected(boolean passing, String why) ->
-                    request.error(passing ? 503 : 400, "refused", why, "");
-            case JobOutcome.Unknown(String why) ->
-                    request.error(503, "UNKNOWN", why, "the same call again");
+                    request.respondError(404, "no-job", "there is no job '" + request.pathParam(0) + "'", "");
+            case JobOutcome.Rejected(boolean passing, String reason) ->
+                    request.respondError(passing ? 503 : 400, "refused", reason, "");
+            case JobOutcome.Unknown(String reason) ->
+                    request.respondError(503, "UNKNOWN", reason, "the same call again");
         }
     }
 }

@@ -20,10 +20,10 @@ import java.util.function.LongFunction;
 /// Limits of virtual hosts and users below `/api/v1/messaging`, by RabbitMQ's words. What is not limited has no item; to take a limit away is to delete it.
 final class LimitCalls {
 
-    private static final String OF_VHOSTS = "/api/v1/messaging/vhost-limits";
-    private static final String OF_VHOST = OF_VHOSTS + "/{vhost}/{limit}";
-    private static final String OF_USERS = "/api/v1/messaging/user-limits";
-    private static final String OF_USER = OF_USERS + "/{user}/{limit}";
+    private static final String VHOST_LIMITS = "/api/v1/messaging/vhost-limits";
+    private static final String VHOST_LIMIT = VHOST_LIMITS + "/{vhost}/{limit}";
+    private static final String USER_LIMITS = "/api/v1/messaging/user-limits";
+    private static final String USER_LIMIT = USER_LIMITS + "/{user}/{limit}";
 
     private final AccessControl access;
 
@@ -31,28 +31,28 @@ final class LimitCalls {
         this.access = access;
     }
 
-    List<Route> routes(MessagingDoor door) {
+    List<AdminRoute> routes(MessagingCallSupport support) {
         return List.of(
-                door.route(HttpMethod.GET, OF_VHOSTS, Right.READ, LimitCalls::ofVhosts),
-                door.route(HttpMethod.PUT, OF_VHOST, Right.USERS, LimitCalls::putOfVhost),
-                door.route(HttpMethod.DELETE, OF_VHOST, Right.USERS, LimitCalls::deleteOfVhost),
-                door.route(HttpMethod.GET, OF_USERS, Right.USERS, LimitCalls::ofUsers),
-                door.route(HttpMethod.PUT, OF_USER, Right.USERS, this::putOfUser),
-                door.route(HttpMethod.DELETE, OF_USER, Right.USERS, LimitCalls::deleteOfUser));
+                support.route(HttpMethod.GET, VHOST_LIMITS, AdminPermission.READ, LimitCalls::listVhostLimits),
+                support.route(HttpMethod.PUT, VHOST_LIMIT, AdminPermission.ADMINISTER, LimitCalls::putVhostLimit),
+                support.route(HttpMethod.DELETE, VHOST_LIMIT, AdminPermission.ADMINISTER, LimitCalls::deleteVhostLimit),
+                support.route(HttpMethod.GET, USER_LIMITS, AdminPermission.ADMINISTER, LimitCalls::listUserLimits),
+                support.route(HttpMethod.PUT, USER_LIMIT, AdminPermission.ADMINISTER, this::putUserLimit),
+                support.route(HttpMethod.DELETE, USER_LIMIT, AdminPermission.ADMINISTER, LimitCalls::deleteUserLimit));
     }
 
-    private static void ofVhosts(AdminRequest request, Messaging messaging) {
+    private static void listVhostLimits(AdminRequest request, Messaging messaging) {
         List<Map<String, @Nullable Object>> items = new ArrayList<>();
         for (VhostView vhost : messaging.topology().view().vhosts()) {
             vhost.limits()
                     .forEach(
-                            (limit, most) ->
-                                    items.add(item("vhost", vhost.name(), limit.key(), most)));
+                            (limit, max) ->
+                                    items.add(item("vhost", vhost.name(), limit.key(), max)));
         }
-        TopologyCalls.items(request, items);
+        TopologyCalls.respondItems(request, items);
     }
 
-    private static void ofUsers(AdminRequest request, Messaging messaging) {
+    private static void listUserLimits(AdminRequest request, Messaging messaging) {
         List<Map<String, @Nullable Object>> items = new ArrayList<>();
         messaging
                 .topology()
@@ -61,42 +61,42 @@ final class LimitCalls {
                 .forEach(
                         (user, limits) ->
                                 limits.forEach(
-                                        (limit, most) ->
-                                                items.add(item("user", user, limit.key(), most))));
-        TopologyCalls.items(request, items);
+                                        (limit, max) ->
+                                                items.add(item("user", user, limit.key(), max))));
+        TopologyCalls.respondItems(request, items);
     }
 
     private static Map<String, @Nullable Object> item(
-            String kind, String of, String limit, long most) {
+            String kind, String owner, String limit, long max) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put(kind, of);
+        fields.put(kind, owner);
         fields.put("limit", limit);
         // One below 0 came through RabbitMQ's API, where that means none.
-        fields.put("most", most);
+        fields.put("most", max);
         return fields;
     }
 
-    private static void putOfVhost(AdminRequest request, Messaging messaging)
+    private static void putVhostLimit(AdminRequest request, Messaging messaging)
             throws BadRequestException {
-        String vhost = request.name(0);
-        VhostLimit limit = vhostLimit(request);
+        String vhost = request.pathParam(0);
+        VhostLimit limit = parseVhostLimit(request);
         put(
                 request,
                 messaging,
-                most -> new TopologyChange.PutVhostLimit(vhost, limit, most),
+                max -> new TopologyChange.PutVhostLimit(vhost, limit, max),
                 "limit %s of virtual host %s".formatted(limit.key(), vhost));
     }
 
-    private void putOfUser(AdminRequest request, Messaging messaging) throws BadRequestException {
-        String user = request.name(0);
-        UserLimit limit = userLimit(request);
-        if (!MessagingDoor.knowsUser(request, access, user)) {
+    private void putUserLimit(AdminRequest request, Messaging messaging) throws BadRequestException {
+        String user = request.pathParam(0);
+        UserLimit limit = parseUserLimit(request);
+        if (!MessagingCallSupport.requireUser(request, access, user)) {
             return;
         }
         put(
                 request,
                 messaging,
-                most -> new TopologyChange.PutUserLimit(user, limit, most),
+                max -> new TopologyChange.PutUserLimit(user, limit, max),
                 "limit %s of user %s".formatted(limit.key(), user));
     }
 
@@ -104,25 +104,25 @@ final class LimitCalls {
             AdminRequest request,
             Messaging messaging,
             LongFunction<TopologyChange> change,
-            String what) {
-        request.body(
-                MessagingDoor.BODY_BYTES,
+            String description) {
+        request.readBody(
+                MessagingCallSupport.BODY_BYTES,
                 body -> {
-                    int most = body.number("most", 0, Integer.MAX_VALUE, -1);
-                    body.noOthers();
-                    if (most < 0) {
+                    int max = body.intValue("most", 0, Integer.MAX_VALUE, -1);
+                    body.rejectUnknownFields();
+                    if (max < 0) {
                         throw new BadRequestException("most", "most is missing", "0 and up");
                     }
-                    MessagingDoor.change(
-                            request, messaging, change.apply(most), what + " = " + most);
+                    MessagingCallSupport.change(
+                            request, messaging, change.apply(max), description + " = " + max);
                 });
     }
 
-    private static void deleteOfVhost(AdminRequest request, Messaging messaging)
+    private static void deleteVhostLimit(AdminRequest request, Messaging messaging)
             throws BadRequestException {
-        String vhost = request.name(0);
-        VhostLimit limit = vhostLimit(request);
-        MessagingDoor.remove(
+        String vhost = request.pathParam(0);
+        VhostLimit limit = parseVhostLimit(request);
+        MessagingCallSupport.remove(
                 request,
                 messaging,
                 new TopologyChange.DeleteVhostLimit(vhost, limit),
@@ -130,11 +130,11 @@ final class LimitCalls {
                 "virtual host %s has no limit %s".formatted(vhost, limit.key()));
     }
 
-    private static void deleteOfUser(AdminRequest request, Messaging messaging)
+    private static void deleteUserLimit(AdminRequest request, Messaging messaging)
             throws BadRequestException {
-        String user = request.name(0);
-        UserLimit limit = userLimit(request);
-        MessagingDoor.remove(
+        String user = request.pathParam(0);
+        UserLimit limit = parseUserLimit(request);
+        MessagingCallSupport.remove(
                 request,
                 messaging,
                 new TopologyChange.DeleteUserLimit(user, limit),
@@ -142,25 +142,25 @@ final class LimitCalls {
                 "user %s has no limit %s".formatted(user, limit.key()));
     }
 
-    private static VhostLimit vhostLimit(AdminRequest request) throws BadRequestException {
-        VhostLimit limit = VhostLimit.of(request.name(1));
+    private static VhostLimit parseVhostLimit(AdminRequest request) throws BadRequestException {
+        VhostLimit limit = VhostLimit.of(request.pathParam(1));
         if (limit == null) {
-            throw unknown(
+            throw unknownLimit(
                     request, Arrays.stream(VhostLimit.values()).map(VhostLimit::key).toList());
         }
         return limit;
     }
 
-    private static UserLimit userLimit(AdminRequest request) throws BadRequestException {
-        UserLimit limit = UserLimit.of(request.name(1));
+    private static UserLimit parseUserLimit(AdminRequest request) throws BadRequestException {
+        UserLimit limit = UserLimit.of(request.pathParam(1));
         if (limit == null) {
-            throw unknown(request, Arrays.stream(UserLimit.values()).map(UserLimit::key).toList());
+            throw unknownLimit(request, Arrays.stream(UserLimit.values()).map(UserLimit::key).toList());
         }
         return limit;
     }
 
-    private static BadRequestException unknown(AdminRequest request, List<String> words) {
+    private static BadRequestException unknownLimit(AdminRequest request, List<String> names) {
         return new BadRequestException(
-                "limit", "there is no limit '" + request.name(1) + "'", String.join(", ", words));
+                "limit", "there is no limit '" + request.pathParam(1) + "'", String.join(", ", names));
     }
 }

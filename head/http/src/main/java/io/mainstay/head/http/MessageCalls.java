@@ -29,10 +29,10 @@ import java.util.function.Supplier;
 final class MessageCalls {
 
     /// Messages of at most 1 MiB, in base64, and what is around them.
-    private static final int PUBLISH_BYTES = 2 << 20;
+    private static final int MAX_PUBLISH_REQUEST_BYTES = 2 << 20;
 
     private static final int MAX_BODY_BYTES = 1 << 20;
-    private static final int MAX_SHORT_BYTES = 255;
+    private static final int MAX_SHORT_STRING_BYTES = 255;
     private static final int MAX_PEEKED = 100;
 
     /// Bodies that are read for one answer; fewer messages than asked for come then.
@@ -44,40 +44,40 @@ final class MessageCalls {
     private MessageCalls() {}
 
     /// @param alarm why publishers are held back; empty: they are not
-    static List<Route> routes(MessagingDoor door, Supplier<String> alarm) {
+    static List<AdminRoute> routes(MessagingCallSupport support, Supplier<String> alarm) {
         String messages = "/api/v1/messaging/queues/{queue}/messages";
         String publish = "/api/v1/messaging/publish";
         return List.of(
-                door.inVhost(
+                support.vhostRoute(
                         HttpMethod.POST,
                         publish,
-                        Right.CHANGE,
+                        AdminPermission.CHANGE,
                         unlessBlocked(alarm, MessageCalls::publish)),
-                door.inVhost(
+                support.vhostRoute(
                         HttpMethod.POST,
                         publish + "/batch",
-                        Right.CHANGE,
-                        unlessBlocked(alarm, PublishBatch::start)),
-                door.inVhost(HttpMethod.GET, messages, Right.CHANGE, MessageCalls::peek),
-                door.inVhost(HttpMethod.DELETE, messages, Right.CHANGE, MessageCalls::take),
-                door.inVhost(
+                        AdminPermission.CHANGE,
+                        unlessBlocked(alarm, BatchPublisher::start)),
+                support.vhostRoute(HttpMethod.GET, messages, AdminPermission.CHANGE, MessageCalls::peek),
+                support.vhostRoute(HttpMethod.DELETE, messages, AdminPermission.CHANGE, MessageCalls::dequeue),
+                support.vhostRoute(
                         HttpMethod.POST,
                         "/api/v1/messaging/queues/{queue}/move",
-                        Right.CHANGE,
+                        AdminPermission.CHANGE,
                         MessageCalls::move));
     }
 
-    private static MessagingDoor.VhostCall unlessBlocked(
-            Supplier<String> alarm, MessagingDoor.VhostCall publish) {
+    private static MessagingCallSupport.VhostHandler unlessBlocked(
+            Supplier<String> alarm, MessagingCallSupport.VhostHandler publish) {
         return (request, messaging, vhost) -> {
-            String why = alarm.get();
-            if (why.isEmpty()) {
+            String reason = alarm.get();
+            if (reason.isEmpty()) {
                 publish.run(request, messaging, vhost);
             } else {
-                request.error(
+                request.respondError(
                         503,
                         "BLOCKED",
-                        "publishers are blocked: " + why,
+                        "publishers are blocked: " + reason,
                         "the same call when the alarm is over");
             }
         };
@@ -89,54 +89,54 @@ final class MessageCalls {
         int count = request.query("count", 1, MAX_PEEKED);
         int bodyBytes = request.query("bodyBytes", MAX_BODY_BYTES, MAX_BODY_BYTES);
         String find = request.query("find", "");
-        QueueView queue = MessagingDoor.anyQueue(request, vhost);
+        QueueView queue = MessagingCallSupport.findQueue(request, vhost);
         if (queue != null) {
-            Audit.note(
+            AdminAuditLog.log(
                     request.principal(), "looking at messages of queue " + queue.name(), "begun");
-            QueueSession session = MessagingDoor.open(request, messaging);
+            QueueSession session = MessagingCallSupport.openSession(request, messaging);
             session.peek(
                     queue,
                     find.isEmpty() ? count : MAX_SEARCHED,
                     MAX_PEEKED_BYTES,
                     messages -> {
                         session.close();
-                        request.answer(200, MessageSearch.of(messages, find, count, bodyBytes));
+                        request.respond(200, MessageSearch.search(messages, find, count, bodyBytes));
                     },
-                    refused -> {
+                    rejected -> {
                         session.close();
-                        MessagingDoor.refused(request, refused.reason(), refused.message());
+                        MessagingCallSupport.respondRejected(request, rejected.reason(), rejected.message());
                     });
         }
     }
 
-    private static void take(AdminRequest request, Messaging messaging, VhostView vhost)
+    private static void dequeue(AdminRequest request, Messaging messaging, VhostView vhost)
             throws BadRequestException {
-        int count = request.query("count", 1, MessageTaker.MAX_COUNT);
-        QueueView queue = MessagingDoor.queue(request, vhost);
+        int count = request.query("count", 1, MessageDequeuer.MAX_COUNT);
+        QueueView queue = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
         if (queue != null) {
-            MessageTaker.start(request, MessagingDoor.open(request, messaging), queue, count);
+            MessageDequeuer.start(request, MessagingCallSupport.openSession(request, messaging), queue, count);
         }
     }
 
     private static void move(AdminRequest request, Messaging messaging, VhostView vhost) {
-        request.body(
-                MessagingDoor.BODY_BYTES,
+        request.readBody(
+                MessagingCallSupport.BODY_BYTES,
                 body -> {
-                    String to = body.neededText("target");
+                    String to = body.requiredString("target");
                     int limit =
-                            body.number("limit", 1, MessageMover.MAX_COUNT, MessageMover.MAX_COUNT);
-                    body.noOthers();
-                    if (to.equals(request.name(0))) {
+                            body.intValue("limit", 1, MessageMover.MAX_COUNT, MessageMover.MAX_COUNT);
+                    body.rejectUnknownFields();
+                    if (to.equals(request.pathParam(0))) {
                         throw new BadRequestException(
                                 "target", "the target is the queue itself", "another queue");
                     }
-                    QueueView source = MessagingDoor.queue(request, vhost);
+                    QueueView source = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
                     QueueView target =
-                            source == null ? null : MessagingDoor.queue(request, vhost, to);
+                            source == null ? null : MessagingCallSupport.findNonExclusiveQueue(request, vhost, to);
                     if (source != null && target != null) {
                         MessageMover.start(
                                 request,
-                                MessagingDoor.open(request, messaging),
+                                MessagingCallSupport.openSession(request, messaging),
                                 source,
                                 target,
                                 limit);
@@ -145,13 +145,13 @@ final class MessageCalls {
     }
 
     private static void publish(AdminRequest request, Messaging messaging, VhostView vhost) {
-        request.body(
-                PUBLISH_BYTES,
+        request.readBody(
+                MAX_PUBLISH_REQUEST_BYTES,
                 body -> {
-                    String name = body.text("exchange", "");
+                    String name = body.string("exchange", "");
                     ExchangeView exchange = vhost.exchange(name);
                     if (exchange == null || exchange.internal()) {
-                        request.error(
+                        request.respondError(
                                 404,
                                 "no-exchange",
                                 "there is no exchange '%s' in virtual host '%s' that takes messages"
@@ -159,11 +159,11 @@ final class MessageCalls {
                                 "");
                         return;
                     }
-                    ComposedMessage message = message(exchange, body);
+                    ComposedMessage message = parseMessage(exchange, body);
                     Set<QueueView> targets = new LinkedHashSet<>();
                     vhost.route(exchange, message.routingKey(), message, targets);
                     if (targets.isEmpty()) {
-                        request.answer(200, Map.of("queues", 0));
+                        request.respond(200, Map.of("queues", 0));
                     } else {
                         send(request, messaging, message, new ArrayList<>(targets));
                     }
@@ -175,18 +175,18 @@ final class MessageCalls {
             Messaging messaging,
             ComposedMessage message,
             List<QueueView> targets) {
-        QueueSession session = MessagingDoor.open(request, messaging);
+        QueueSession session = MessagingCallSupport.openSession(request, messaging);
         session.publish(
                 message,
                 targets,
                 (sequence, outcome) -> {
                     session.close();
                     switch (outcome) {
-                        case CONFIRMED -> request.answer(200, Map.of("queues", targets.size()));
+                        case CONFIRMED -> request.respond(200, Map.of("queues", targets.size()));
                         case REJECTED ->
-                                request.error(409, "REJECTED", "a queue is full and refuses", "");
+                                request.respondError(409, "REJECTED", "a queue is full and refuses", "");
                         case FAILED ->
-                                request.error(
+                                request.respondError(
                                         503,
                                         "UNKNOWN",
                                         "it is not known whether the message was kept",
@@ -197,10 +197,10 @@ final class MessageCalls {
         session.flush();
     }
 
-    static ComposedMessage message(ExchangeView exchange, JsonBody body)
+    static ComposedMessage parseMessage(ExchangeView exchange, JsonRequestBody body)
             throws BadRequestException {
-        String key = shortText("routingKey", body.text("routingKey", ""));
-        byte[] payload = payload(body.text("payload", ""), body.text("encoding", "text"));
+        String key = checkShortString("routingKey", body.string("routingKey", ""));
+        byte[] payload = decodePayload(body.string("payload", ""), body.string("encoding", "text"));
         MessageProperties properties = MessageProperties.NONE;
         for (Property property :
                 List.of(
@@ -209,27 +209,27 @@ final class MessageCalls {
                         Property.REPLY_TO,
                         Property.MESSAGE_ID,
                         Property.TYPE)) {
-            String field = MessageJson.camel(property.apiName());
-            String value = body.text(field);
+            String field = MessageJson.toCamelCase(property.apiName());
+            String value = body.string(field);
             if (value != null) {
-                properties = properties.withText(property, shortText(field, value));
+                properties = properties.withText(property, checkShortString(field, value));
             }
         }
-        FieldTable headers = TableJson.table(body.object("headers"));
-        PublishId id = publishId(headers);
+        FieldTable headers = AdminFieldTableJson.fromJson(body.object("headers"));
+        PublishId id = parsePublishId(headers);
         if (!headers.isEmpty()) {
             properties = properties.withHeaders(id == null ? headers : PublishId.stripHeaders(headers));
         }
-        int priority = body.number("priority", 0, 255, 0);
+        int priority = body.intValue("priority", 0, 255, 0);
         if (priority > 0) {
             properties = properties.withPriority(priority);
         }
-        int ttlMs = body.number("ttlMs", 0, Integer.MAX_VALUE, -1);
+        int ttlMs = body.intValue("ttlMs", 0, Integer.MAX_VALUE, -1);
         if (ttlMs >= 0) {
             properties = properties.withText(Property.EXPIRATION, Integer.toString(ttlMs));
         }
-        properties = properties.withDeliveryMode(body.flag("persistent", true) ? 2 : 1);
-        body.noOthers();
+        properties = properties.withDeliveryMode(body.booleanValue("persistent", true) ? 2 : 1);
+        body.rejectUnknownFields();
         int bytes = properties.bytes().remaining();
         if (bytes > ComposedMessage.MAX_PROPERTIES_BYTES) {
             throw new BadRequestException(
@@ -240,25 +240,25 @@ final class MessageCalls {
         return new ComposedMessage(exchange.name(), key, properties, payload, ttlMs, id);
     }
 
-    private static @Nullable PublishId publishId(FieldTable headers) throws BadRequestException {
+    private static @Nullable PublishId parsePublishId(FieldTable headers) throws BadRequestException {
         try {
             return PublishId.of(headers);
-        } catch (FieldTableException impossible) {
+        } catch (FieldTableException invalid) {
             throw new BadRequestException(
                     "headers",
-                    String.valueOf(impossible.getMessage()),
+                    String.valueOf(invalid.getMessage()),
                     PublishId.PUBLISHER_HEADER + " (text) and " + PublishId.SEQUENCE_HEADER + " (0 and up)");
         }
     }
 
-    private static String shortText(String name, String text) throws BadRequestException {
-        if (text.getBytes(StandardCharsets.UTF_8).length > MAX_SHORT_BYTES) {
-            throw new BadRequestException(name, name + " is too long", MAX_SHORT_BYTES + " bytes");
+    private static String checkShortString(String name, String text) throws BadRequestException {
+        if (text.getBytes(StandardCharsets.UTF_8).length > MAX_SHORT_STRING_BYTES) {
+            throw new BadRequestException(name, name + " is too long", MAX_SHORT_STRING_BYTES + " bytes");
         }
         return text;
     }
 
-    private static byte[] payload(String payload, String encoding) throws BadRequestException {
+    private static byte[] decodePayload(String payload, String encoding) throws BadRequestException {
         byte[] bytes;
         switch (encoding) {
             case "text" -> bytes = payload.getBytes(StandardCharsets.UTF_8);

@@ -22,14 +22,14 @@ final class MessageJson {
     private MessageJson() {}
 
     /// @param bodyBytes of the body that are shown at most
-    static Map<String, @Nullable Object> of(Delivery delivery, int bodyBytes) {
+    static Map<String, @Nullable Object> of(Delivery delivery, int maxBodyBytes) {
         StoredMessage message = delivery.message();
         ByteBuffer body = message.body();
-        boolean cut = body.remaining() > bodyBytes;
-        if (cut) {
-            body.limit(body.position() + bodyBytes);
+        boolean truncated = body.remaining() > maxBodyBytes;
+        if (truncated) {
+            body.limit(body.position() + maxBodyBytes);
         }
-        String text = text(body.duplicate(), cut);
+        String text = decodeUtf8(body.duplicate(), truncated);
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("exchange", message.exchange());
         fields.put("routingKey", message.routingKey());
@@ -39,15 +39,15 @@ final class MessageJson {
         properties(fields, properties(message));
         fields.put("payload", text == null ? base64(body) : text);
         fields.put("encoding", text == null ? "base64" : "text");
-        fields.put("truncated", cut);
+        fields.put("truncated", truncated);
         return fields;
     }
 
     static MessageProperties properties(StoredMessage message) {
         try {
             return MessageProperties.of(message.properties());
-        } catch (FieldTableException broken) {
-            throw new IllegalStateException("a kept message has no readable properties", broken);
+        } catch (FieldTableException cause) {
+            throw new IllegalStateException("a kept message has no readable properties", cause);
         }
     }
 
@@ -56,10 +56,10 @@ final class MessageJson {
         for (Property property : Property.values()) {
             if (properties.has(property)) {
                 fields.put(
-                        camel(property.apiName()),
+                        toCamelCase(property.apiName()),
                         switch (property.encoding()) {
                             case TEXT -> properties.text(property);
-                            case TABLE -> TableJson.json(properties.headers());
+                            case TABLE -> AdminFieldTableJson.toJson(properties.headers());
                             case TIME -> properties.timestamp();
                             case OCTET ->
                                     property == Property.PRIORITY
@@ -71,7 +71,7 @@ final class MessageJson {
     }
 
     /// `content_type` as our JSON names it: `contentType`.
-    static String camel(String name) {
+    static String toCamelCase(String name) {
         StringBuilder camel = new StringBuilder();
         boolean upper = false;
         for (char c : name.toCharArray()) {
@@ -86,11 +86,11 @@ final class MessageJson {
     }
 
     /// @param cut whether more follows: then the last character may lack bytes, and is left out
-    static @Nullable String text(ByteBuffer body, boolean cut) {
+    static @Nullable String decodeUtf8(ByteBuffer body, boolean truncated) {
         // Refuses what is no UTF-8.
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         CharBuffer text = CharBuffer.allocate(body.remaining());
-        if (decoder.decode(body, text, !cut).isError()) {
+        if (decoder.decode(body, text, !truncated).isError()) {
             return null;
         }
         return text.flip().toString();

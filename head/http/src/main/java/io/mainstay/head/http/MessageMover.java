@@ -31,10 +31,10 @@ final class MessageMover {
     /// Bodies in one call, after which no further batch is begun: an answer comes in seconds.
     private static final long MAX_CALL_BYTES = 64L << 20;
 
-    private static final int BATCH = 200;
+    private static final int MAX_BATCH_MESSAGES = 200;
 
     /// Bodies that are in hand at a time, but for one that is larger itself.
-    private static final long BATCH_BYTES = 4L << 20;
+    private static final long MAX_BATCH_BYTES = 4L << 20;
 
     private final AdminRequest request;
     private final QueueSession session;
@@ -43,12 +43,12 @@ final class MessageMover {
     private final List<Delivery> batch = new ArrayList<>();
     private long batchBytes;
     private long ready;
-    private long left;
+    private long remaining;
     private long moved;
     private long movedBytes;
-    private int unanswered;
-    private boolean empty;
-    private String stopped = "";
+    private int unconfirmed;
+    private boolean sourceEmpty;
+    private String stopReason = "";
 
     private MessageMover(
             AdminRequest request, QueueSession session, QueueView source, QueueView target) {
@@ -69,12 +69,12 @@ final class MessageMover {
                 source,
                 stats -> {
                     mover.ready = stats.ready();
-                    mover.left = Math.min(limit, stats.ready());
+                    mover.remaining = Math.min(limit, stats.ready());
                     mover.nextBatch();
                 },
-                refused -> {
+                rejected -> {
                     session.close();
-                    MessagingDoor.refused(request, refused.reason(), refused.message());
+                    MessagingCallSupport.respondRejected(request, rejected.reason(), rejected.message());
                 });
     }
 
@@ -82,17 +82,17 @@ final class MessageMover {
         batch.clear();
         batchBytes = 0;
         // Nobody waits for the answer any more: what is moved so far stays so.
-        boolean gone = request.http().response().closed();
-        if (left == 0 || empty || gone || !stopped.isEmpty() || movedBytes >= MAX_CALL_BYTES) {
+        boolean clientGone = request.http().response().closed();
+        if (remaining == 0 || sourceEmpty || clientGone || !stopReason.isEmpty() || movedBytes >= MAX_CALL_BYTES) {
             finish();
         } else {
-            takeNext();
+            fetchNext();
         }
     }
 
-    private void takeNext() {
-        if (batch.size() < Math.min(BATCH, left) && batchBytes < BATCH_BYTES && !empty) {
-            session.get(source, false, this::taken);
+    private void fetchNext() {
+        if (batch.size() < Math.min(MAX_BATCH_MESSAGES, remaining) && batchBytes < MAX_BATCH_BYTES && !sourceEmpty) {
+            session.get(source, false, this::onFetched);
         } else if (batch.isEmpty()) {
             finish();
         } else {
@@ -100,25 +100,25 @@ final class MessageMover {
         }
     }
 
-    private void taken(GetOutcome outcome) {
+    private void onFetched(GetOutcome outcome) {
         switch (outcome) {
             case GetOutcome.Fetched(Delivery delivery, long readyLeft) -> {
                 batch.add(delivery);
                 batchBytes += delivery.message().bodyBytes();
             }
-            case GetOutcome.Empty none -> empty = true;
+            case GetOutcome.Empty none -> sourceEmpty = true;
             case GetOutcome.Failed(var reason, String message) -> {
-                empty = true;
-                stopped = message;
+                sourceEmpty = true;
+                stopReason = message;
             }
         }
-        takeNext();
+        fetchNext();
     }
 
     private void publish() {
-        unanswered = batch.size();
+        unconfirmed = batch.size();
         for (int i = 0; i < batch.size(); i++) {
-            session.publish(copy(batch.get(i).message()), List.of(target), this::published, i);
+            session.publish(copy(batch.get(i).message()), List.of(target), this::onPublished, i);
         }
         session.flush();
     }
@@ -143,39 +143,39 @@ final class MessageMover {
         return expiration == null ? -1 : Long.parseLong(expiration);
     }
 
-    private void published(long index, PublishOutcome outcome) {
+    private void onPublished(long index, PublishOutcome outcome) {
         Delivery delivery = batch.get((int) index);
         switch (outcome) {
             case CONFIRMED -> {
                 session.settleFetched(source, delivery.sequence(), Settlement.ACK);
                 moved++;
-                left--;
+                remaining--;
                 movedBytes += delivery.message().bodyBytes();
             }
-            case REJECTED -> giveBack(delivery, "the target is full and refuses messages");
-            case FAILED -> giveBack(delivery, "it is not known whether the target has the next");
+            case REJECTED -> requeue(delivery, "the target is full and refuses messages");
+            case FAILED -> requeue(delivery, "it is not known whether the target has the next");
         }
-        unanswered--;
-        if (unanswered == 0) {
+        unconfirmed--;
+        if (unconfirmed == 0) {
             nextBatch();
         }
     }
 
-    private void giveBack(Delivery delivery, String why) {
+    private void requeue(Delivery delivery, String reason) {
         session.settleFetched(source, delivery.sequence(), Settlement.REQUEUE);
-        stopped = why;
+        stopReason = reason;
     }
 
     private void finish() {
         session.close();
-        Audit.note(
+        AdminAuditLog.log(
                 request.principal(),
                 "moving messages from queue %s to %s".formatted(source.name(), target.name()),
-                moved + " moved" + (stopped.isEmpty() ? "" : ", then " + stopped));
+                moved + " moved" + (stopReason.isEmpty() ? "" : ", then " + stopReason));
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("moved", moved);
         fields.put("ready", ready);
-        fields.put("stopped", stopped);
-        request.answer(200, fields);
+        fields.put("stopped", stopReason);
+        request.respond(200, fields);
     }
 }

@@ -23,55 +23,55 @@ final class MessageSearch {
     /// @param messages the next ones of a queue
     /// @param find empty: any message will do
     /// @param count of those that are shown, at most
-    static Map<String, Object> of(List<Delivery> messages, String find, int count, int bodyBytes) {
-        byte[] wanted = find.getBytes(StandardCharsets.UTF_8);
-        for (int i = 0; i < wanted.length; i++) {
-            wanted[i] = small(wanted[i]);
+    static Map<String, Object> search(List<Delivery> messages, String query, int count, int bodyBytes) {
+        byte[] needle = query.getBytes(StandardCharsets.UTF_8);
+        for (int i = 0; i < needle.length; i++) {
+            needle[i] = toLowerAscii(needle[i]);
         }
         List<Object> items = new ArrayList<>();
-        int looked = 0;
-        while (looked < messages.size() && items.size() < count) {
-            Delivery each = messages.get(looked++);
-            if (has(each.message(), wanted)) {
-                Map<String, @Nullable Object> item = MessageJson.of(each, bodyBytes);
-                item.put("position", looked);
+        int scanned = 0;
+        while (scanned < messages.size() && items.size() < count) {
+            Delivery delivery = messages.get(scanned++);
+            if (contains(delivery.message(), needle)) {
+                Map<String, @Nullable Object> item = MessageJson.of(delivery, bodyBytes);
+                item.put("position", scanned);
                 items.add(item);
             }
         }
         Map<String, Object> found = new LinkedHashMap<>();
         found.put("items", items);
-        found.put("looked", looked);
+        found.put("looked", scanned);
         return found;
     }
 
-    private static boolean has(StoredMessage message, byte[] wanted) {
-        return wanted.length == 0
-                || has(message.body(), wanted)
-                || has(bytes(message.routingKey()), wanted)
-                || has(bytes(message.exchange()), wanted)
-                || has(message.properties(), wanted);
+    private static boolean contains(StoredMessage message, byte[] needle) {
+        return needle.length == 0
+                || contains(message.body(), needle)
+                || contains(utf8(message.routingKey()), needle)
+                || contains(utf8(message.exchange()), needle)
+                || contains(message.properties(), needle);
     }
 
-    private static ByteBuffer bytes(String text) {
+    private static ByteBuffer utf8(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /// @param in stays as it is
-    private static boolean has(ByteBuffer in, byte[] wanted) {
-        int end = in.limit() - wanted.length;
-        for (int at = in.position(); at <= end; at++) {
-            int same = 0;
-            while (same < wanted.length && small(in.get(at + same)) == wanted[same]) {
-                same++;
+    private static boolean contains(ByteBuffer haystack, byte[] needle) {
+        int end = haystack.limit() - needle.length;
+        for (int at = haystack.position(); at <= end; at++) {
+            int matched = 0;
+            while (matched < needle.length && toLowerAscii(haystack.get(at + matched)) == needle[matched]) {
+                matched++;
             }
-            if (same == wanted.length) {
+            if (matched == needle.length) {
                 return true;
             }
         }
         return false;
     }
 
-    private static byte small(byte letter) {
+    private static byte toLowerAscii(byte letter) {
         return letter >= 'A' && letter <= 'Z' ? (byte) (letter + ('a' - 'A')) : letter;
     }
 }

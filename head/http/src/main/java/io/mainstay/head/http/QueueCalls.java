@@ -1,6 +1,6 @@
 package io.mainstay.head.http;
 
-import io.mainstay.head.web.RateBook;
+import io.mainstay.head.web.CounterRateTracker;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueuePlacement;
 import io.mainstay.messaging.api.QueueSession;
@@ -28,80 +28,80 @@ final class QueueCalls {
     private static final String QUEUE = QUEUES + "/{queue}";
 
     /// Names that are given by the server.
-    private static final String RESERVED = "amq.";
+    private static final String RESERVED_PREFIX = "amq.";
 
-    private final RateBook rates;
+    private final CounterRateTracker rates;
 
     /// @param rates of this head's event loop
-    QueueCalls(RateBook rates) {
+    QueueCalls(CounterRateTracker rates) {
         this.rates = rates;
     }
 
-    List<Route> routes(MessagingDoor door) {
+    List<AdminRoute> routes(MessagingCallSupport support) {
         return List.of(
-                door.inVhost(HttpMethod.GET, QUEUES, Right.READ, this::list),
-                door.inVhost(HttpMethod.GET, QUEUE, Right.READ, this::show),
-                door.inVhost(HttpMethod.PUT, QUEUE, Right.CHANGE, QueueCalls::declare),
-                door.inVhost(HttpMethod.DELETE, QUEUE, Right.CHANGE, QueueCalls::delete),
-                door.inVhost(HttpMethod.POST, QUEUE + "/purge", Right.CHANGE, QueueCalls::purge));
+                support.vhostRoute(HttpMethod.GET, QUEUES, AdminPermission.READ, this::list),
+                support.vhostRoute(HttpMethod.GET, QUEUE, AdminPermission.READ, this::show),
+                support.vhostRoute(HttpMethod.PUT, QUEUE, AdminPermission.CHANGE, QueueCalls::declare),
+                support.vhostRoute(HttpMethod.DELETE, QUEUE, AdminPermission.CHANGE, QueueCalls::delete),
+                support.vhostRoute(HttpMethod.POST, QUEUE + "/purge", AdminPermission.CHANGE, QueueCalls::purge));
     }
 
     /// A queue and its figures at the moment of the call: sorting asks for them many times.
-    private record Seen(QueueView view, QueueStats stats, boolean up, @Nullable QueuePlacement place) {
+    private record QueueSnapshot(QueueView view, QueueStats stats, boolean up, @Nullable QueuePlacement placement) {
 
-        static Seen of(QueueView queue, Messaging messaging) {
-            return new Seen(
+        static QueueSnapshot of(QueueView queue, Messaging messaging) {
+            return new QueueSnapshot(
                     queue, messaging.stats(queue), messaging.isAvailable(queue), messaging.placement(queue));
         }
     }
 
     private void list(AdminRequest request, Messaging messaging, VhostView vhost)
             throws BadRequestException {
-        new Paging<Seen>(seen -> seen.view.name(), orders(), this::fields)
-                .answer(
+        new ListPager<QueueSnapshot>(snapshot -> snapshot.view.name(), comparators(), this::toJson)
+                .respond(
                         request,
-                        vhost.queues().stream().map(queue -> Seen.of(queue, messaging)).toList());
+                        vhost.queues().stream().map(queue -> QueueSnapshot.of(queue, messaging)).toList());
     }
 
-    private Map<String, Comparator<Seen>> orders() {
+    private Map<String, Comparator<QueueSnapshot>> comparators() {
         return Map.of(
-                "name", Comparator.comparing(seen -> seen.view.name()),
-                "type", Comparator.comparing(seen -> seen.view.type()),
-                "ready", Comparator.comparingLong(seen -> seen.stats.ready()),
-                "unacked", Comparator.comparingLong(seen -> seen.stats.unacked()),
-                "bytes", Comparator.comparingLong(seen -> seen.stats.bytes()),
-                "consumers", Comparator.comparingInt(seen -> seen.stats.consumers()),
+                "name", Comparator.comparing(snapshot -> snapshot.view.name()),
+                "type", Comparator.comparing(snapshot -> snapshot.view.type()),
+                "ready", Comparator.comparingLong(snapshot -> snapshot.stats.ready()),
+                "unacked", Comparator.comparingLong(snapshot -> snapshot.stats.unacked()),
+                "bytes", Comparator.comparingLong(snapshot -> snapshot.stats.bytes()),
+                "consumers", Comparator.comparingInt(snapshot -> snapshot.stats.consumers()),
                 "publishRate",
                         Comparator.comparingDouble(
-                                seen -> rate(seen, "published", seen.stats.published())),
+                                snapshot -> rate(snapshot, "published", snapshot.stats.published())),
                 "deliverRate",
                         Comparator.comparingDouble(
-                                seen -> rate(seen, "delivered", seen.stats.delivered())),
+                                snapshot -> rate(snapshot, "delivered", snapshot.stats.delivered())),
                 "ackRate",
                         Comparator.comparingDouble(
-                                seen -> rate(seen, "acked", seen.stats.acked())));
+                                snapshot -> rate(snapshot, "acked", snapshot.stats.acked())));
     }
 
-    private double rate(Seen seen, String what, long value) {
-        return rates.rate(what + " " + seen.view.id(), value);
+    private double rate(QueueSnapshot snapshot, String label, long value) {
+        return rates.rate(label + " " + snapshot.view.id(), value);
     }
 
     private void show(AdminRequest request, Messaging messaging, VhostView vhost) {
-        QueueView queue = MessagingDoor.anyQueue(request, vhost);
+        QueueView queue = MessagingCallSupport.findQueue(request, vhost);
         if (queue != null) {
-            Map<String, @Nullable Object> fields = fields(Seen.of(queue, messaging));
-            fields.put("settings", settings(queue.settings()));
-            request.answer(200, fields);
+            Map<String, @Nullable Object> fields = toJson(QueueSnapshot.of(queue, messaging));
+            fields.put("settings", settingsJson(queue.settings()));
+            request.respond(200, fields);
         }
     }
 
     /// What is in effect, of arguments and policies; what is not limited is left out.
-    private static Map<String, @Nullable Object> settings(QueueSettings settings) {
+    private static Map<String, @Nullable Object> settingsJson(QueueSettings settings) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        limit(fields, "messageTtlMs", settings.messageTtlMs());
-        limit(fields, "expiresMs", settings.expiresMs());
-        limit(fields, "maxLength", settings.maxLength());
-        limit(fields, "maxBytes", settings.maxBytes());
+        putLimit(fields, "messageTtlMs", settings.messageTtlMs());
+        putLimit(fields, "expiresMs", settings.expiresMs());
+        putLimit(fields, "maxLength", settings.maxLength());
+        putLimit(fields, "maxBytes", settings.maxBytes());
         if (settings.maxLength() >= 0 || settings.maxBytes() >= 0) {
             fields.put(
                     "overflow",
@@ -119,21 +119,21 @@ final class QueueCalls {
         if (settings.singleActiveConsumer()) {
             fields.put("singleActiveConsumer", true);
         }
-        limit(fields, "deliveryLimit", settings.deliveryLimit());
-        limit(fields, "maxAgeMs", settings.maxAgeMs());
-        limit(fields, "consumerTimeoutMs", settings.consumerTimeoutMs());
+        putLimit(fields, "deliveryLimit", settings.deliveryLimit());
+        putLimit(fields, "maxAgeMs", settings.maxAgeMs());
+        putLimit(fields, "consumerTimeoutMs", settings.consumerTimeoutMs());
         return fields;
     }
 
-    private static void limit(Map<String, @Nullable Object> fields, String name, long value) {
+    private static void putLimit(Map<String, @Nullable Object> fields, String name, long value) {
         if (value != QueueSettings.NONE) {
             fields.put(name, value);
         }
     }
 
-    private Map<String, @Nullable Object> fields(Seen seen) {
-        QueueView queue = seen.view;
-        QueueStats stats = seen.stats;
+    private Map<String, @Nullable Object> toJson(QueueSnapshot snapshot) {
+        QueueView queue = snapshot.view;
+        QueueStats stats = snapshot.stats;
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("vhost", queue.vhost());
         fields.put("name", queue.name());
@@ -141,11 +141,11 @@ final class QueueCalls {
         fields.put("durable", queue.durable());
         fields.put("autoDelete", queue.autoDelete());
         fields.put("exclusive", queue.isExclusive());
-        fields.put("state", seen.up ? "running" : "down");
-        if (seen.place != null) {
-            fields.put("leader", seen.place.leader());
-            fields.put("members", seen.place.members());
-            fields.put("online", seen.place.online());
+        fields.put("state", snapshot.up ? "running" : "down");
+        if (snapshot.placement != null) {
+            fields.put("leader", snapshot.placement.leader());
+            fields.put("members", snapshot.placement.members());
+            fields.put("online", snapshot.placement.online());
         }
         fields.put("ready", stats.ready());
         fields.put("unacked", stats.unacked());
@@ -159,80 +159,80 @@ final class QueueCalls {
         fields.put("acked", stats.acked());
         fields.put("redelivered", stats.redelivered());
         fields.put("duplicates", stats.duplicates());
-        fields.put("publishRate", rate(seen, "published", stats.published()));
-        fields.put("deliverRate", rate(seen, "delivered", stats.delivered()));
-        fields.put("ackRate", rate(seen, "acked", stats.acked()));
+        fields.put("publishRate", rate(snapshot, "published", stats.published()));
+        fields.put("deliverRate", rate(snapshot, "delivered", stats.delivered()));
+        fields.put("ackRate", rate(snapshot, "acked", stats.acked()));
         fields.put("policy", queue.policy());
         fields.put("operatorPolicy", queue.operatorPolicy());
-        fields.put("arguments", TableJson.json(queue.arguments()));
+        fields.put("arguments", AdminFieldTableJson.toJson(queue.arguments()));
         return fields;
     }
 
     private static void declare(AdminRequest request, Messaging messaging, VhostView vhost)
             throws BadRequestException {
-        String name = request.name(0);
-        if (name.startsWith(RESERVED) && vhost.queue(name) == null) {
+        String name = request.pathParam(0);
+        if (name.startsWith(RESERVED_PREFIX) && vhost.queue(name) == null) {
             throw new BadRequestException(
-                    "name", "the name '" + name + "' is reserved", "names without " + RESERVED);
+                    "name", "the name '" + name + "' is reserved", "names without " + RESERVED_PREFIX);
         }
-        request.body(
-                MessagingDoor.BODY_BYTES,
+        request.readBody(
+                MessagingCallSupport.BODY_BYTES,
                 body -> {
                     TopologyChange declare =
                             new TopologyChange.DeclareQueue(
                                     vhost.name(),
-                                    request.name(0),
-                                    body.flag("durable", true),
-                                    body.flag("autoDelete", false),
+                                    request.pathParam(0),
+                                    body.booleanValue("durable", true),
+                                    body.booleanValue("autoDelete", false),
                                     "",
-                                    TableJson.table(body.object("arguments")));
-                    body.noOthers();
-                    MessagingDoor.change(request, messaging, declare, "queue " + request.name(0));
+                                    AdminFieldTableJson.fromJson(body.object("arguments")));
+                    body.rejectUnknownFields();
+                    MessagingCallSupport.change(request, messaging, declare, "queue " + request.pathParam(0));
                 });
     }
 
     private static void delete(AdminRequest request, Messaging messaging, VhostView vhost)
             throws BadRequestException {
-        boolean ifUnused = MessagingDoor.flag(request, "ifUnused");
-        boolean ifEmpty = MessagingDoor.flag(request, "ifEmpty");
-        QueueView queue = MessagingDoor.queue(request, vhost);
+        boolean ifUnused = MessagingCallSupport.queryFlag(request, "ifUnused");
+        boolean ifEmpty = MessagingCallSupport.queryFlag(request, "ifEmpty");
+        QueueView queue = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
         if (queue != null) {
-            QueueSession session = MessagingDoor.open(request, messaging);
+            QueueSession session = MessagingCallSupport.openSession(request, messaging);
             session.delete(
                     queue,
                     ifUnused,
                     ifEmpty,
-                    counted(request, session, "removal of queue " + queue.name()));
+                    respondWithCount(request, session, "removal of queue " + queue.name()));
         }
     }
 
     private static void purge(AdminRequest request, Messaging messaging, VhostView vhost) {
-        QueueView queue = MessagingDoor.queue(request, vhost);
+        QueueView queue = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
         if (queue != null && queue.type() == QueueView.Type.STREAM) {
-            request.error(
+            request.respondError(
                     409,
                     "PRECONDITION_FAILED",
                     "a stream is not purged: '%s' drops what is too old or too much for its arguments"
                             .formatted(queue.name()),
                     "");
         } else if (queue != null) {
-            QueueSession session = MessagingDoor.open(request, messaging);
-            session.purge(queue, counted(request, session, "purge of queue " + queue.name()));
+            QueueSession session = MessagingCallSupport.openSession(request, messaging);
+            session.purge(queue, respondWithCount(request, session, "purge of queue " + queue.name()));
         }
     }
 
-    private static Consumer<CountOutcome> counted(
-            AdminRequest request, QueueSession session, String what) {
+    private static Consumer<CountOutcome> respondWithCount(
+            AdminRequest request, QueueSession session, String label) {
         return outcome -> {
             session.close();
             switch (outcome) {
                 case CountOutcome.Done(long messages) -> {
-                    Audit.note(request.principal(), what, "done, " + messages + " messages");
-                    request.answer(200, Map.of("messages", messages));
+                    AdminAuditLog.log(request.principal(), label, "done, " + messages + " messages");
+                    request.respond(200, Map.of("messages", messages));
                 }
                 case CountOutcome.Rejected(var reason, String message) -> {
-                    Audit.note(request.principal(), what, "refused: " + message);
-                    MessagingDoor.refused(request, reason, message);
+                    AdminAuditLog.log(request.principal(), label, "refused: " + message);
+                    MessagingCallSupport.respondRejected(request, reason, message);
                 }
             }
         };

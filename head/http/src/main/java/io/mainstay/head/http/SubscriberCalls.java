@@ -12,8 +12,8 @@ import java.util.Map;
 /// `/api/v1/registry/subscribers`: who is told of changes over the streaming protocol, and how far behind they are.
 final class SubscriberCalls {
 
-    private static final int USUAL_LIMIT = 100;
-    private static final int MOST_LIMIT = 1_000;
+    private static final int DEFAULT_LIMIT = 100;
+    private static final int MAX_LIMIT = 1_000;
 
     private final PushEngine push;
 
@@ -21,12 +21,12 @@ final class SubscriberCalls {
         this.push = push;
     }
 
-    List<Route> routes() {
+    List<AdminRoute> routes() {
         return List.of(
-                new Route(
+                new AdminRoute(
                         HttpMethod.GET,
                         "/api/v1/registry/subscribers",
-                        Right.READ_NAMESPACE,
+                        AdminPermission.READ_NAMESPACE,
                         this::list));
     }
 
@@ -36,15 +36,15 @@ final class SubscriberCalls {
                 push.subscriptions(
                         request.namespace(),
                         service,
-                        request.query("limit", USUAL_LIMIT, MOST_LIMIT));
+                        request.query("limit", DEFAULT_LIMIT, MAX_LIMIT));
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("subscriptions", listed.subscriptions());
         fields.put("behind", listed.behind());
-        fields.put("items", listed.slowest().stream().map(SubscriberCalls::item).toList());
-        request.answer(200, fields);
+        fields.put("items", listed.slowest().stream().map(SubscriberCalls::toJson).toList());
+        request.respond(200, fields);
     }
 
-    private static Map<String, Object> item(PushSubscription subscription) {
+    private static Map<String, Object> toJson(PushSubscription subscription) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("who", subscription.clientName());
         fields.put("namespace", subscription.namespace());

@@ -26,18 +26,18 @@ final class TopologyCalls {
 
     private static final String BASE = "/api/v1/messaging/";
 
-    private static final Paging<ExchangeView> EXCHANGES =
-            new Paging<>(
+    private static final ListPager<ExchangeView> EXCHANGES =
+            new ListPager<>(
                     ExchangeView::name,
                     Map.of(
                             "name",
                             Comparator.comparing(ExchangeView::name),
                             "type",
                             Comparator.comparing(ExchangeView::type)),
-                    TopologyCalls::fields);
+                    TopologyCalls::toJson);
 
-    private static final Paging<BindingView> BINDINGS =
-            new Paging<>(
+    private static final ListPager<BindingView> BINDINGS =
+            new ListPager<>(
                     binding ->
                             binding.source()
                                     + " "
@@ -49,244 +49,244 @@ final class TopologyCalls {
                             Comparator.comparing(BindingView::source),
                             "destination",
                             Comparator.comparing(BindingView::destination)),
-                    TopologyCalls::fields);
+                    TopologyCalls::toJson);
 
     private TopologyCalls() {}
 
-    static List<Route> routes(MessagingDoor door, AccessControl access) {
+    static List<AdminRoute> routes(MessagingCallSupport support, AccessControl access) {
         String vhost = BASE + "vhosts/{vhost}";
         String exchange = BASE + "exchanges/{exchange}";
         String policy = BASE + "policies/{policy}";
         String permission = BASE + "permissions/{user}";
-        List<Route> routes = new ArrayList<>();
+        List<AdminRoute> routes = new ArrayList<>();
         routes.add(
-                door.route(
+                support.route(
                         HttpMethod.GET,
                         BASE + "vhosts",
-                        Right.READ,
-                        (request, served) ->
-                                items(
+                        AdminPermission.READ,
+                        (request, messaging) ->
+                                respondItems(
                                         request,
-                                        served.topology().view().vhosts().stream()
-                                                .map(TopologyCalls::fields)
+                                        messaging.topology().view().vhosts().stream()
+                                                .map(TopologyCalls::toJson)
                                                 .toList())));
         routes.add(
-                door.route(
+                support.route(
                         HttpMethod.PUT,
                         vhost,
-                        Right.CHANGE,
-                        (request, served) ->
-                                request.body(
-                                        MessagingDoor.BODY_BYTES,
+                        AdminPermission.CHANGE,
+                        (request, messaging) ->
+                                request.readBody(
+                                        MessagingCallSupport.BODY_BYTES,
                                         body -> {
-                                            String description = body.text("description", "");
-                                            String type = body.text("defaultQueueType");
-                                            body.noOthers();
-                                            putVhost(request, served, description, type);
+                                            String description = body.string("description", "");
+                                            String type = body.string("defaultQueueType");
+                                            body.rejectUnknownFields();
+                                            putVhost(request, messaging, description, type);
                                         })));
         routes.add(
-                door.route(
+                support.route(
                         HttpMethod.DELETE,
                         vhost,
-                        Right.CHANGE,
-                        (request, served) ->
-                                MessagingDoor.remove(
+                        AdminPermission.CHANGE,
+                        (request, messaging) ->
+                                MessagingCallSupport.remove(
                                         request,
-                                        served,
-                                        new TopologyChange.DeleteVhost(request.name(0)),
-                                        "virtual host " + request.name(0),
-                                        "there is no virtual host '" + request.name(0) + "'")));
+                                        messaging,
+                                        new TopologyChange.DeleteVhost(request.pathParam(0)),
+                                        "virtual host " + request.pathParam(0),
+                                        "there is no virtual host '" + request.pathParam(0) + "'")));
         routes.add(
-                door.inVhost(
+                support.vhostRoute(
                         HttpMethod.GET,
                         BASE + "exchanges",
-                        Right.READ,
-                        (request, served, in) -> EXCHANGES.answer(request, in.exchanges())));
+                        AdminPermission.READ,
+                        (request, messaging, vhostView) -> EXCHANGES.respond(request, vhostView.exchanges())));
         routes.add(
-                door.inVhost(
+                support.vhostRoute(
                         HttpMethod.GET,
                         exchange,
-                        Right.READ,
-                        (request, served, in) -> showExchange(request, served, in)));
+                        AdminPermission.READ,
+                        (request, messaging, vhostView) -> showExchange(request, messaging, vhostView)));
         routes.add(
-                door.inVhost(
+                support.vhostRoute(
                         HttpMethod.PUT,
                         exchange,
-                        Right.CHANGE,
-                        (request, served, in) ->
-                                request.body(
-                                        MessagingDoor.BODY_BYTES,
+                        AdminPermission.CHANGE,
+                        (request, messaging, vhostView) ->
+                                request.readBody(
+                                        MessagingCallSupport.BODY_BYTES,
                                         body -> {
                                             TopologyChange declare =
                                                     new TopologyChange.DeclareExchange(
-                                                            in.name(),
-                                                            request.name(0),
-                                                            body.text("type", "direct"),
-                                                            body.flag("durable", true),
-                                                            body.flag("autoDelete", false),
-                                                            body.flag("internal", false),
-                                                            TableJson.table(
+                                                            vhostView.name(),
+                                                            request.pathParam(0),
+                                                            body.string("type", "direct"),
+                                                            body.booleanValue("durable", true),
+                                                            body.booleanValue("autoDelete", false),
+                                                            body.booleanValue("internal", false),
+                                                            AdminFieldTableJson.fromJson(
                                                                     body.object("arguments")));
-                                            body.noOthers();
-                                            MessagingDoor.change(
+                                            body.rejectUnknownFields();
+                                            MessagingCallSupport.change(
                                                     request,
-                                                    served,
+                                                    messaging,
                                                     declare,
-                                                    "exchange " + request.name(0));
+                                                    "exchange " + request.pathParam(0));
                                         })));
         routes.add(
-                door.inVhost(
+                support.vhostRoute(
                         HttpMethod.DELETE,
                         exchange,
-                        Right.CHANGE,
-                        (request, served, in) ->
-                                MessagingDoor.remove(
+                        AdminPermission.CHANGE,
+                        (request, messaging, vhostView) ->
+                                MessagingCallSupport.remove(
                                         request,
-                                        served,
+                                        messaging,
                                         new TopologyChange.DeleteExchange(
-                                                in.name(),
-                                                request.name(0),
-                                                MessagingDoor.flag(request, "ifUnused")),
-                                        "exchange " + request.name(0),
-                                        absent("exchange", request, in))));
+                                                vhostView.name(),
+                                                request.pathParam(0),
+                                                MessagingCallSupport.queryFlag(request, "ifUnused")),
+                                        "exchange " + request.pathParam(0),
+                                        notFoundMessage("exchange", request, vhostView))));
         routes.add(
-                door.inVhost(
+                support.vhostRoute(
                         HttpMethod.GET,
                         BASE + "bindings",
-                        Right.READ,
-                        (request, served, in) -> BINDINGS.answer(request, bindings(request, in))));
+                        AdminPermission.READ,
+                        (request, messaging, vhostView) -> BINDINGS.respond(request, findBindings(request, vhostView))));
         for (boolean bind : new boolean[] {true, false}) {
             routes.add(
-                    door.inVhost(
+                    support.vhostRoute(
                             HttpMethod.POST,
                             BASE + (bind ? "bindings" : "bindings/remove"),
-                            Right.CHANGE,
-                            (request, served, in) ->
-                                    request.body(
-                                            MessagingDoor.BODY_BYTES,
-                                            body -> bind(request, served, in, body, bind))));
+                            AdminPermission.CHANGE,
+                            (request, messaging, vhostView) ->
+                                    request.readBody(
+                                            MessagingCallSupport.BODY_BYTES,
+                                            body -> bind(request, messaging, vhostView, body, bind))));
         }
         routes.add(
-                door.inVhost(
+                support.vhostRoute(
                         HttpMethod.GET,
                         BASE + "policies",
-                        Right.READ,
-                        (request, served, in) ->
-                                items(
+                        AdminPermission.READ,
+                        (request, messaging, vhostView) ->
+                                respondItems(
                                         request,
-                                        in.policies().stream()
-                                                .map(TopologyCalls::fields)
+                                        vhostView.policies().stream()
+                                                .map(TopologyCalls::toJson)
                                                 .toList())));
         routes.add(
-                door.inVhost(
+                support.vhostRoute(
                         HttpMethod.PUT,
                         policy,
-                        Right.CHANGE,
-                        (request, served, in) ->
-                                request.body(
-                                        MessagingDoor.BODY_BYTES,
+                        AdminPermission.CHANGE,
+                        (request, messaging, vhostView) ->
+                                request.readBody(
+                                        MessagingCallSupport.BODY_BYTES,
                                         body ->
-                                                MessagingDoor.change(
+                                                MessagingCallSupport.change(
                                                         request,
-                                                        served,
-                                                        policy(in, request.name(0), body),
-                                                        "policy " + request.name(0)))));
+                                                        messaging,
+                                                        parsePolicy(vhostView, request.pathParam(0), body),
+                                                        "policy " + request.pathParam(0)))));
         routes.add(
-                door.inVhost(
+                support.vhostRoute(
                         HttpMethod.DELETE,
                         policy,
-                        Right.CHANGE,
-                        (request, served, in) ->
-                                MessagingDoor.remove(
+                        AdminPermission.CHANGE,
+                        (request, messaging, vhostView) ->
+                                MessagingCallSupport.remove(
                                         request,
-                                        served,
+                                        messaging,
                                         new TopologyChange.DeletePolicy(
-                                                in.name(),
-                                                request.name(0),
-                                                MessagingDoor.flag(request, "operator")),
-                                        "policy " + request.name(0),
-                                        absent("policy", request, in))));
+                                                vhostView.name(),
+                                                request.pathParam(0),
+                                                MessagingCallSupport.queryFlag(request, "operator")),
+                                        "policy " + request.pathParam(0),
+                                        notFoundMessage("policy", request, vhostView))));
         routes.add(
-                door.route(
+                support.route(
                         HttpMethod.GET,
                         BASE + "permissions",
-                        Right.USERS,
-                        (request, served) ->
-                                items(
+                        AdminPermission.ADMINISTER,
+                        (request, messaging) ->
+                                respondItems(
                                         request,
-                                        served.topology().view().permissions().stream()
-                                                .map(TopologyCalls::fields)
+                                        messaging.topology().view().permissions().stream()
+                                                .map(TopologyCalls::toJson)
                                                 .toList())));
         routes.add(
-                door.inVhost(
+                support.vhostRoute(
                         HttpMethod.PUT,
                         permission,
-                        Right.USERS,
-                        (request, served, in) ->
-                                request.body(
-                                        MessagingDoor.BODY_BYTES,
+                        AdminPermission.ADMINISTER,
+                        (request, messaging, vhostView) ->
+                                request.readBody(
+                                        MessagingCallSupport.BODY_BYTES,
                                         body -> {
                                             TopologyChange put =
                                                     new TopologyChange.PutPermission(
-                                                            request.name(0),
-                                                            in.name(),
-                                                            body.text("configure", ""),
-                                                            body.text("write", ""),
-                                                            body.text("read", ""));
-                                            body.noOthers();
-                                            if (MessagingDoor.knowsUser(
-                                                    request, access, request.name(0))) {
-                                                MessagingDoor.change(
+                                                            request.pathParam(0),
+                                                            vhostView.name(),
+                                                            body.string("configure", ""),
+                                                            body.string("write", ""),
+                                                            body.string("read", ""));
+                                            body.rejectUnknownFields();
+                                            if (MessagingCallSupport.requireUser(
+                                                    request, access, request.pathParam(0))) {
+                                                MessagingCallSupport.change(
                                                         request,
-                                                        served,
+                                                        messaging,
                                                         put,
-                                                        "permissions of " + request.name(0));
+                                                        "permissions of " + request.pathParam(0));
                                             }
                                         })));
         routes.add(
-                door.inVhost(
+                support.vhostRoute(
                         HttpMethod.DELETE,
                         permission,
-                        Right.USERS,
-                        (request, served, in) ->
-                                MessagingDoor.remove(
+                        AdminPermission.ADMINISTER,
+                        (request, messaging, vhostView) ->
+                                MessagingCallSupport.remove(
                                         request,
-                                        served,
+                                        messaging,
                                         new TopologyChange.DeletePermission(
-                                                request.name(0), in.name()),
-                                        "permissions of " + request.name(0),
+                                                request.pathParam(0), vhostView.name()),
+                                        "permissions of " + request.pathParam(0),
                                         "user '%s' has no permissions in virtual host '%s'"
-                                                .formatted(request.name(0), in.name()))));
+                                                .formatted(request.pathParam(0), vhostView.name()))));
         return routes;
     }
 
     private static void showExchange(AdminRequest request, Messaging messaging, VhostView vhost) {
-        ExchangeView exchange = vhost.exchange(request.name(0));
+        ExchangeView exchange = vhost.exchange(request.pathParam(0));
         if (exchange == null) {
-            request.error(404, "no-exchange", absent("exchange", request, vhost), "");
+            request.respondError(404, "no-exchange", notFoundMessage("exchange", request, vhost), "");
         } else {
-            Map<String, @Nullable Object> fields = fields(exchange);
+            Map<String, @Nullable Object> fields = toJson(exchange);
             fields.put("bindingsFrom", vhost.bindingsFrom(exchange.name()).size());
             fields.put("bindingsTo", vhost.bindingsTo(exchange.name(), true).size());
             QueueView delayQueue = exchange.delayQueue();
             if (delayQueue != null) {
                 fields.put("messagesDelayed", messaging.stats(delayQueue).ready());
             }
-            request.answer(200, fields);
+            request.respond(200, fields);
         }
     }
 
-    private static String absent(String what, AdminRequest request, VhostView vhost) {
+    private static String notFoundMessage(String kind, AdminRequest request, VhostView vhost) {
         return "there is no %s '%s' in virtual host '%s'"
-                .formatted(what, request.name(0), vhost.name());
+                .formatted(kind, request.pathParam(0), vhost.name());
     }
 
     /// Those that leave `source`, or lead to `destination`, a queue or (`toExchange=true`) an exchange; or all.
-    private static List<BindingView> bindings(AdminRequest request, VhostView vhost)
+    private static List<BindingView> findBindings(AdminRequest request, VhostView vhost)
             throws BadRequestException {
         String source = request.query("source", "");
         String destination = request.query("destination", "");
-        boolean toExchange = MessagingDoor.flag(request, "toExchange");
+        boolean toExchange = MessagingCallSupport.queryFlag(request, "toExchange");
         if (destination.isEmpty()) {
             return source.isEmpty() ? vhost.bindings() : vhost.bindingsFrom(source);
         }
@@ -295,22 +295,22 @@ final class TopologyCalls {
                 .toList();
     }
 
-    static void items(AdminRequest request, List<Map<String, @Nullable Object>> items) {
-        request.answer(200, Map.of("items", items));
+    static void respondItems(AdminRequest request, List<Map<String, @Nullable Object>> items) {
+        request.respond(200, Map.of("items", items));
     }
 
     private static void bind(
-            AdminRequest request, Messaging served, VhostView vhost, JsonBody body, boolean bind)
+            AdminRequest request, Messaging messaging, VhostView vhost, JsonRequestBody body, boolean bind)
             throws BadRequestException {
-        String source = body.neededText("source");
-        String destination = body.neededText("destination");
-        boolean toExchange = body.flag("toExchange", false);
-        String key = body.text("routingKey", "");
-        var arguments = TableJson.table(body.object("arguments"));
-        body.noOthers();
-        MessagingDoor.change(
+        String source = body.requiredString("source");
+        String destination = body.requiredString("destination");
+        boolean toExchange = body.booleanValue("toExchange", false);
+        String key = body.string("routingKey", "");
+        var arguments = AdminFieldTableJson.fromJson(body.object("arguments"));
+        body.rejectUnknownFields();
+        MessagingCallSupport.change(
                 request,
-                served,
+                messaging,
                 bind
                         ? new TopologyChange.Bind(
                                 vhost.name(), source, destination, toExchange, key, arguments)
@@ -320,22 +320,22 @@ final class TopologyCalls {
                         .formatted(bind ? "binding" : "unbinding", destination, source, key));
     }
 
-    private static TopologyChange policy(VhostView vhost, String name, JsonBody body)
+    private static TopologyChange parsePolicy(VhostView vhost, String name, JsonRequestBody body)
             throws BadRequestException {
         TopologyChange put =
                 new TopologyChange.PutPolicy(
                         vhost.name(),
                         name,
-                        body.neededText("pattern"),
-                        body.text("applyTo", "all"),
-                        body.number("priority", Integer.MIN_VALUE, Integer.MAX_VALUE, 0),
-                        TableJson.table(body.object("definition")),
-                        body.flag("operator", false));
-        body.noOthers();
+                        body.requiredString("pattern"),
+                        body.string("applyTo", "all"),
+                        body.intValue("priority", Integer.MIN_VALUE, Integer.MAX_VALUE, 0),
+                        AdminFieldTableJson.fromJson(body.object("definition")),
+                        body.booleanValue("operator", false));
+        body.rejectUnknownFields();
         return put;
     }
 
-    private static Map<String, @Nullable Object> fields(VhostView vhost) {
+    private static Map<String, @Nullable Object> toJson(VhostView vhost) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("name", vhost.name());
         fields.put("description", vhost.description());
@@ -348,7 +348,7 @@ final class TopologyCalls {
         return fields;
     }
 
-    private static Map<String, @Nullable Object> fields(ExchangeView exchange) {
+    private static Map<String, @Nullable Object> toJson(ExchangeView exchange) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("vhost", exchange.vhost());
         fields.put("name", exchange.name());
@@ -358,34 +358,34 @@ final class TopologyCalls {
         fields.put("internal", exchange.internal());
         fields.put("alternate", exchange.alternate());
         fields.put("policy", exchange.policy());
-        fields.put("arguments", TableJson.json(exchange.arguments()));
+        fields.put("arguments", AdminFieldTableJson.toJson(exchange.arguments()));
         return fields;
     }
 
-    private static Map<String, @Nullable Object> fields(BindingView binding) {
+    private static Map<String, @Nullable Object> toJson(BindingView binding) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("vhost", binding.vhost());
         fields.put("source", binding.source());
         fields.put("destination", binding.destination());
         fields.put("toExchange", binding.toExchange());
         fields.put("routingKey", binding.routingKey());
-        fields.put("arguments", TableJson.json(binding.arguments()));
+        fields.put("arguments", AdminFieldTableJson.toJson(binding.arguments()));
         return fields;
     }
 
-    private static Map<String, @Nullable Object> fields(PolicyView policy) {
+    private static Map<String, @Nullable Object> toJson(PolicyView policy) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("vhost", policy.vhost());
         fields.put("name", policy.name());
         fields.put("pattern", policy.pattern());
         fields.put("applyTo", policy.applyTo());
         fields.put("priority", policy.priority());
-        fields.put("definition", TableJson.json(policy.definition()));
+        fields.put("definition", AdminFieldTableJson.toJson(policy.definition()));
         fields.put("operator", policy.operator());
         return fields;
     }
 
-    private static Map<String, @Nullable Object> fields(PermissionView permission) {
+    private static Map<String, @Nullable Object> toJson(PermissionView permission) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("user", permission.user());
         fields.put("vhost", permission.vhost());
@@ -397,30 +397,30 @@ final class TopologyCalls {
 
     /// @param type default one of queues, `null`: as it is
     private static void putVhost(
-            AdminRequest request, Messaging served, String description, @Nullable String type)
+            AdminRequest request, Messaging messaging, String description, @Nullable String type)
             throws BadRequestException {
-        String name = request.name(0);
+        String name = request.pathParam(0);
         VhostProfile profile =
-                VhostProfile.of(served.topology().view().vhost(name)).withDescription(description);
+                VhostProfile.of(messaging.topology().view().vhost(name)).withDescription(description);
         if (type != null) {
-            profile = profile.withDefaultQueueType(queueType(type));
+            profile = profile.withDefaultQueueType(parseQueueType(type));
         }
-        MessagingDoor.change(
+        MessagingCallSupport.change(
                 request,
-                served,
+                messaging,
                 new TopologyChange.PutVhost(name, profile),
                 "virtual host " + name);
     }
 
-    private static QueueView.Type queueType(String word) throws BadRequestException {
-        return switch (word) {
+    private static QueueView.Type parseQueueType(String value) throws BadRequestException {
+        return switch (value) {
             case "classic" -> QueueView.Type.CLASSIC;
             case "quorum" -> QueueView.Type.QUORUM;
             case "stream" -> QueueView.Type.STREAM;
             default ->
                     throw new BadRequestException(
                             "body",
-                            "there is no type of queues '" + word + "'",
+                            "there is no type of queues '" + value + "'",
                             "classic, quorum, stream");
         };
     }

@@ -23,10 +23,10 @@ import java.util.stream.Collectors;
 /// `/api/v1/transactions`: transactions across services, seen and mended by people.
 final class TransactionCalls {
 
-    private static final int USUAL_LIMIT = 100;
-    private static final int MOST_LIMIT = 1_000;
+    private static final int DEFAULT_LIMIT = 100;
+    private static final int MAX_LIMIT = 1_000;
     private static final int MAX_BODY_BYTES = 16 << 10;
-    private static final int MAX_REASON = 500;
+    private static final int MAX_REASON_LENGTH = 500;
 
     private final @Nullable GlobalTransactionCoordinator transactions;
 
@@ -34,87 +34,87 @@ final class TransactionCalls {
         this.transactions = transactions;
     }
 
-    private interface Served {
+    private interface TransactionHandler {
         void run(GlobalTransactionCoordinator transactions, AdminRequest request) throws BadRequestException;
     }
 
-    List<Route> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 route(
                         HttpMethod.GET,
                         "/api/v1/transaction-differences",
                         "",
-                        Right.READ,
-                        TransactionCalls::differences),
-                route(HttpMethod.GET, "", Right.READ, this::list),
-                route(HttpMethod.GET, "/{gid}", Right.READ, this::show),
-                operation(OperatorAction.RETRY),
-                operation(OperatorAction.COMPENSATE),
-                operation(OperatorAction.SKIP),
-                operation(OperatorAction.STOP));
+                        AdminPermission.READ,
+                        TransactionCalls::listDiscrepancies),
+                route(HttpMethod.GET, "", AdminPermission.READ, this::list),
+                route(HttpMethod.GET, "/{gid}", AdminPermission.READ, this::show),
+                operationRoute(OperatorAction.RETRY),
+                operationRoute(OperatorAction.COMPENSATE),
+                operationRoute(OperatorAction.SKIP),
+                operationRoute(OperatorAction.STOP));
     }
 
-    private Route operation(OperatorAction what) {
+    private AdminRoute operationRoute(OperatorAction action) {
         return route(
                 HttpMethod.POST,
-                "/{gid}/" + TransactionJson.word(what),
-                Right.CHANGE,
-                (served, request) -> operate(served, request, what));
+                "/{gid}/" + TransactionJson.lowerCaseName(action),
+                AdminPermission.CHANGE,
+                (service, request) -> operate(service, request, action));
     }
 
-    private Route route(HttpMethod method, String below, Right right, Served call) {
-        return route(method, "/api/v1/transactions", below, right, call);
+    private AdminRoute route(HttpMethod method, String subPath, AdminPermission permission, TransactionHandler handler) {
+        return route(method, "/api/v1/transactions", subPath, permission, handler);
     }
 
-    private Route route(HttpMethod method, String path, String below, Right right, Served call) {
-        return new Route(
+    private AdminRoute route(HttpMethod method, String path, String subPath, AdminPermission permission, TransactionHandler handler) {
+        return new AdminRoute(
                 method,
-                path + below,
-                right,
+                path + subPath,
+                permission,
                 request -> {
                     if (transactions == null) {
-                        request.error(503, "transactions", "this node serves no transactions", "");
+                        request.respondError(503, "transactions", "this node serves no transactions", "");
                     } else {
-                        call.run(transactions, request);
+                        handler.run(transactions, request);
                     }
                 });
     }
 
-    private void list(GlobalTransactionCoordinator served, AdminRequest request) throws BadRequestException {
-        Predicate<GlobalTransaction> wanted = any -> true;
-        TransactionStatus status = one(request, "status", TransactionStatus.values());
+    private void list(GlobalTransactionCoordinator service, AdminRequest request) throws BadRequestException {
+        Predicate<GlobalTransaction> filter = any -> true;
+        TransactionStatus status = queryEnum(request, "status", TransactionStatus.values());
         if (status != null) {
-            wanted = wanted.and(each -> each.status() == status);
+            filter = filter.and(each -> each.status() == status);
         }
-        TransactionKind mode = one(request, "mode", TransactionKind.values());
+        TransactionKind mode = queryEnum(request, "mode", TransactionKind.values());
         if (mode != null) {
-            wanted = wanted.and(each -> TransactionKind.of(each) == mode);
+            filter = filter.and(each -> TransactionKind.of(each) == mode);
         }
         String search = request.query("search", "");
         if (!search.isEmpty()) {
-            wanted = wanted.and(each -> mentions(each, search));
+            filter = filter.and(each -> matchesSearch(each, search));
         }
-        State state = one(request, "state", State.values());
+        StateFilter state = queryEnum(request, "state", StateFilter.values());
         if (state != null) {
-            wanted = wanted.and(state.test);
+            filter = filter.and(state.test);
         }
-        int limit = request.query("limit", USUAL_LIMIT, MOST_LIMIT);
+        int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
         List<GlobalTransaction> found =
-                served.list(wanted, position(request.query("after", "")), limit);
+                service.list(filter, parseCursor(request.query("after", "")), limit);
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("items", found.stream().map(TransactionJson::row).toList());
+        fields.put("items", found.stream().map(TransactionJson::summary).toList());
         if (found.size() == limit) {
             fields.put("next", found.getLast().createdMs() + "-" + found.getLast().gid());
         }
-        request.answer(200, fields);
+        request.respond(200, fields);
     }
 
-    private static void differences(GlobalTransactionCoordinator served, AdminRequest request) {
-        request.answer(
+    private static void listDiscrepancies(GlobalTransactionCoordinator service, AdminRequest request) {
+        request.respond(
                 200,
                 Map.of(
                         "items",
-                        served.discrepancies().stream()
+                        service.discrepancies().stream()
                                 .map(
                                         each ->
                                                 Map.of(
@@ -126,19 +126,19 @@ final class TransactionCalls {
     }
 
     /// What people look for, beside a status.
-    private enum State {
+    private enum StateFilter {
         OPEN(each -> !each.hasEnded()),
         HELD_UP(GlobalTransaction::isStalled),
         PARKED(GlobalTransaction::isParked);
 
         private final Predicate<GlobalTransaction> test;
 
-        State(Predicate<GlobalTransaction> test) {
+        StateFilter(Predicate<GlobalTransaction> test) {
             this.test = test;
         }
     }
 
-    private static boolean mentions(GlobalTransaction each, String text) {
+    private static boolean matchesSearch(GlobalTransaction each, String text) {
         return each.gid().contains(text)
                 || each.note().contains(text)
                 || each.branches().stream()
@@ -149,24 +149,24 @@ final class TransactionCalls {
     }
 
     /// `null` if the query does not say.
-    private static <E extends Enum<E>> @Nullable E one(
+    private static <E extends Enum<E>> @Nullable E queryEnum(
             AdminRequest request, String name, E[] values) throws BadRequestException {
         String text = request.query(name, "");
         if (text.isEmpty()) {
             return null;
         }
         for (E value : values) {
-            if (TransactionJson.word(value).equals(text)) {
+            if (TransactionJson.lowerCaseName(value).equals(text)) {
                 return value;
             }
         }
         throw new BadRequestException(
                 name,
                 name + " is '" + text + "'",
-                Arrays.stream(values).map(TransactionJson::word).collect(Collectors.joining(", ")));
+                Arrays.stream(values).map(TransactionJson::lowerCaseName).collect(Collectors.joining(", ")));
     }
 
-    private static Position position(String text) throws BadRequestException {
+    private static Position parseCursor(String text) throws BadRequestException {
         if (text.isEmpty()) {
             return Position.START;
         }
@@ -174,76 +174,76 @@ final class TransactionCalls {
         try {
             return new Position(
                     Long.parseLong(text.substring(0, Math.max(0, dash))), text.substring(dash + 1));
-        } catch (NumberFormatException notOurs) {
+        } catch (NumberFormatException malformed) {
             throw new BadRequestException(
                     "after", "after is '" + text + "'", "next of an earlier answer");
         }
     }
 
-    private void show(GlobalTransactionCoordinator served, AdminRequest request) {
-        Optional<GlobalTransaction> found = served.find(request.name(0));
+    private void show(GlobalTransactionCoordinator service, AdminRequest request) {
+        Optional<GlobalTransaction> found = service.find(request.pathParam(0));
         if (found.isEmpty()) {
-            none(request);
+            respondNotFound(request);
         } else {
-            request.answer(200, TransactionJson.whole(found.get()));
+            request.respond(200, TransactionJson.details(found.get()));
         }
     }
 
-    private static void none(AdminRequest request) {
-        request.error(
+    private static void respondNotFound(AdminRequest request) {
+        request.respondError(
                 404,
                 "not-found",
-                "there is no transaction " + request.name(0) + ", or it was forgotten",
+                "there is no transaction " + request.pathParam(0) + ", or it was forgotten",
                 "");
     }
 
-    private void operate(GlobalTransactionCoordinator served, AdminRequest request, OperatorAction what) {
-        request.body(
+    private void operate(GlobalTransactionCoordinator service, AdminRequest request, OperatorAction action) {
+        request.readBody(
                 MAX_BODY_BYTES,
                 body -> {
                     String reason =
-                            what == OperatorAction.RETRY
-                                    ? body.text("reason", "")
-                                    : body.neededText("reason");
-                    String branch = what == OperatorAction.SKIP ? body.neededText("branch") : "";
-                    body.noOthers();
-                    if (reason.length() > MAX_REASON) {
+                            action == OperatorAction.RETRY
+                                    ? body.string("reason", "")
+                                    : body.requiredString("reason");
+                    String branch = action == OperatorAction.SKIP ? body.requiredString("branch") : "";
+                    body.rejectUnknownFields();
+                    if (reason.length() > MAX_REASON_LENGTH) {
                         throw new BadRequestException(
                                 "reason",
                                 "reason has " + reason.length() + " characters",
-                                "at most " + MAX_REASON);
+                                "at most " + MAX_REASON_LENGTH);
                     }
-                    String user = request.principal().shown();
-                    served.operate(
-                            request.name(0),
-                            new OperatorRequest(what, branch, user, reason),
+                    String user = request.principal().displayName();
+                    service.operate(
+                            request.pathParam(0),
+                            new OperatorRequest(action, branch, user, reason),
                             request.onLoop(
                                     outcome -> {
-                                        Audit.note(
+                                        AdminAuditLog.log(
                                                 request.principal(),
-                                                TransactionJson.word(what)
+                                                TransactionJson.lowerCaseName(action)
                                                         + " of transaction "
-                                                        + request.name(0),
+                                                        + request.pathParam(0),
                                                 outcome.getClass().getSimpleName());
-                                        answer(request, outcome);
+                                        respond(request, outcome);
                                     }));
                 });
     }
 
-    private static void answer(AdminRequest request, TransactionOutcome outcome) {
+    private static void respond(AdminRequest request, TransactionOutcome outcome) {
         switch (outcome) {
-            case TransactionOutcome.Done(var now) ->
-                    request.answer(200, TransactionJson.whole(now));
-            case TransactionOutcome.NotFound() -> none(request);
+            case TransactionOutcome.Done(var transaction) ->
+                    request.respond(200, TransactionJson.details(transaction));
+            case TransactionOutcome.NotFound() -> respondNotFound(request);
             case TransactionOutcome.Conflict(var _, String why) ->
-                    request.error(409, "status", why, "");
+                    request.respondError(409, "status", why, "");
             case TransactionOutcome.Rejected(var reason, String why) ->
-                    request.error(
+                    request.respondError(
                             reason == TransactionOutcome.Reason.INVALID ? 400 : 503,
                             "refused",
                             why,
                             "");
-            case TransactionOutcome.Unknown(String why) -> request.error(503, "unknown", why, "");
+            case TransactionOutcome.Unknown(String why) -> request.respondError(503, "unknown", why, "");
         }
     }
 }

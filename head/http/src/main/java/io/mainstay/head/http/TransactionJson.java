@@ -18,63 +18,63 @@ final class TransactionJson {
 
     private TransactionJson() {}
 
-    static Map<String, Object> row(GlobalTransaction of) {
+    static Map<String, Object> summary(GlobalTransaction transaction) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("gid", of.gid());
-        fields.put("mode", word(TransactionKind.of(of)));
-        fields.put("status", word(of.status()));
-        fields.put("branches", of.branches().size());
-        fields.put("createdMs", of.createdMs());
-        fields.put("changedMs", of.changedMs());
-        fields.put("heldUp", of.isStalled());
-        fields.put("parked", of.isParked());
-        fields.put("stopped", of.isStopped());
-        fields.put("skipped", of.hasSkippedCalls());
-        fields.put("problem", of.hasEnded() ? of.reason() : of.problem());
+        fields.put("gid", transaction.gid());
+        fields.put("mode", lowerCaseName(TransactionKind.of(transaction)));
+        fields.put("status", lowerCaseName(transaction.status()));
+        fields.put("branches", transaction.branches().size());
+        fields.put("createdMs", transaction.createdMs());
+        fields.put("changedMs", transaction.changedMs());
+        fields.put("heldUp", transaction.isStalled());
+        fields.put("parked", transaction.isParked());
+        fields.put("stopped", transaction.isStopped());
+        fields.put("skipped", transaction.hasSkippedCalls());
+        fields.put("problem", transaction.hasEnded() ? transaction.reason() : transaction.problem());
         return fields;
     }
 
-    static Map<String, Object> whole(GlobalTransaction of) {
-        Map<String, Object> fields = row(of);
-        fields.put("reason", of.reason());
-        fields.put("user", of.user());
-        fields.put("note", of.note());
-        fields.put("timeoutMs", of.policy().timeoutMs());
-        if (of.dueMs() != Long.MAX_VALUE) {
-            fields.put("dueMs", of.dueMs());
+    static Map<String, Object> details(GlobalTransaction transaction) {
+        Map<String, Object> fields = summary(transaction);
+        fields.put("reason", transaction.reason());
+        fields.put("user", transaction.user());
+        fields.put("note", transaction.note());
+        fields.put("timeoutMs", transaction.policy().timeoutMs());
+        if (transaction.dueMs() != Long.MAX_VALUE) {
+            fields.put("dueMs", transaction.dueMs());
         }
         List<Map<String, Object>> calls = new ArrayList<>();
-        boolean asks = of.mode() == TransactionMode.MESSAGE || of.mode() == TransactionMode.WORKFLOW;
-        if (asks && !of.check().target().isEmpty()) {
-            calls.add(call("00", BranchOperation.CHECK, of.check()));
+        boolean usesCheckBack = transaction.mode() == TransactionMode.MESSAGE || transaction.mode() == TransactionMode.WORKFLOW;
+        if (usesCheckBack && !transaction.check().target().isEmpty()) {
+            calls.add(callJson("00", BranchOperation.CHECK, transaction.check()));
         }
-        for (TransactionBranch branch : of.branches()) {
-            calls.add(call(branch.id(), of.mode().forward(), branch.forward()));
-            if (!asks) {
-                calls.add(call(branch.id(), of.mode().backward(), branch.backward()));
+        for (TransactionBranch branch : transaction.branches()) {
+            calls.add(callJson(branch.id(), transaction.mode().forward(), branch.forward()));
+            if (!usesCheckBack) {
+                calls.add(callJson(branch.id(), transaction.mode().backward(), branch.backward()));
             }
         }
         fields.put("calls", calls);
         fields.put(
                 "acts",
-                of.auditEntries().stream()
+                transaction.auditEntries().stream()
                         .map(
-                                act ->
+                                action ->
                                         Map.of(
-                                                "atMs", act.atMs(),
-                                                "user", act.user(),
-                                                "what", act.action(),
-                                                "reason", act.reason()))
+                                                "atMs", action.atMs(),
+                                                "user", action.user(),
+                                                "what", action.action(),
+                                                "reason", action.reason()))
                         .toList());
         return fields;
     }
 
-    private static Map<String, Object> call(String branch, BranchOperation op, BranchLeg leg) {
+    private static Map<String, Object> callJson(String branch, BranchOperation op, BranchLeg leg) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("branch", branch);
-        fields.put("op", word(op));
+        fields.put("op", lowerCaseName(op));
         fields.put("target", leg.target());
-        fields.put("state", word(leg.state()));
+        fields.put("state", lowerCaseName(leg.state()));
         fields.put("tries", leg.attempts());
         if (leg.firstAttemptMs() > 0) {
             fields.put("firstMs", leg.firstAttemptMs());
@@ -86,7 +86,7 @@ final class TransactionJson {
         return fields;
     }
 
-    static String word(Enum<?> value) {
+    static String lowerCaseName(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 }

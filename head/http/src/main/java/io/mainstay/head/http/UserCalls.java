@@ -26,47 +26,47 @@ final class UserCalls {
     private static final String USER = USERS + "/{user}";
 
     private final AccessControl access;
-    private final boolean keepsOne;
+    private final boolean protectLastUser;
     private final @Nullable Messaging messaging;
-    private final Supplier<List<String>> closes;
+    private final Supplier<List<String>> portsClosedByNewUser;
 
     /// @param keepsOne the last user may not go: without one nobody could enter any more
     /// @param messaging where users have permissions and limits, too; `null`: there is none
     /// @param closes the open ports that a new user closes who is not a CLIENT
     UserCalls(
             AccessControl access,
-            boolean keepsOne,
+            boolean protectLastUser,
             @Nullable Messaging messaging,
-            Supplier<List<String>> closes) {
-        this.closes = closes;
+            Supplier<List<String>> portsClosedByNewUser) {
+        this.portsClosedByNewUser = portsClosedByNewUser;
         this.access = access;
-        this.keepsOne = keepsOne;
+        this.protectLastUser = protectLastUser;
         this.messaging = messaging;
     }
 
-    List<Route> routes() {
+    List<AdminRoute> routes() {
         return List.of(
-                new Route(HttpMethod.GET, USERS, Right.USERS, this::list),
-                new Route(HttpMethod.GET, USER, Right.USERS, this::show),
-                new Route(HttpMethod.PUT, USER, Right.USERS, this::put),
-                new Route(HttpMethod.DELETE, USER, Right.USERS, this::remove));
+                new AdminRoute(HttpMethod.GET, USERS, AdminPermission.ADMINISTER, this::list),
+                new AdminRoute(HttpMethod.GET, USER, AdminPermission.ADMINISTER, this::show),
+                new AdminRoute(HttpMethod.PUT, USER, AdminPermission.ADMINISTER, this::put),
+                new AdminRoute(HttpMethod.DELETE, USER, AdminPermission.ADMINISTER, this::remove));
     }
 
     private void list(AdminRequest request) {
-        List<Map<String, Object>> items = access.users().stream().map(UserCalls::fields).toList();
-        request.answer(200, Map.of("items", items));
+        List<Map<String, Object>> items = access.users().stream().map(UserCalls::toJson).toList();
+        request.respond(200, Map.of("items", items));
     }
 
     private void show(AdminRequest request) {
-        Optional<UserInfo> user = access.user(request.name(0));
+        Optional<UserInfo> user = access.user(request.pathParam(0));
         if (user.isPresent()) {
-            request.answer(200, fields(user.get()));
+            request.respond(200, toJson(user.get()));
         } else {
-            noUser(request);
+            respondNotFound(request);
         }
     }
 
-    private static Map<String, Object> fields(UserInfo user) {
+    private static Map<String, Object> toJson(UserInfo user) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("name", user.name());
         fields.put("role", user.role().name());
@@ -78,155 +78,155 @@ final class UserCalls {
     }
 
     private void put(AdminRequest request) {
-        request.body(
+        request.readBody(
                 BODY_BYTES,
                 body -> {
-                    Role role = role(body.text("role"));
-                    String password = body.text("password");
-                    List<String> namespaces = body.textList("namespaces");
-                    body.noOthers();
-                    UserInfo old = access.user(request.name(0)).orElse(null);
-                    if (old == null) {
+                    Role role = parseRole(body.string("role"));
+                    String password = body.string("password");
+                    List<String> namespaces = body.stringList("namespaces");
+                    body.rejectUnknownFields();
+                    UserInfo existing = access.user(request.pathParam(0)).orElse(null);
+                    if (existing == null) {
                         add(request, role, password, namespaces);
                     } else {
-                        change(request, old, role, password, namespaces);
+                        update(request, existing, role, password, namespaces);
                     }
                 });
     }
 
     private void add(
             AdminRequest request,
-            @Nullable Role wanted,
-            @Nullable String given,
-            @Nullable List<String> bound)
+            @Nullable Role requestedRole,
+            @Nullable String requestedPassword,
+            @Nullable List<String> requestedNamespaces)
             throws BadRequestException {
-        Role role = wanted == null && !access.isAuthRequired() ? Role.ADMIN : wanted;
+        Role role = requestedRole == null && !access.isAuthRequired() ? Role.ADMIN : requestedRole;
         if (role == null) {
-            throw new BadRequestException("role", "role is missing", roles());
+            throw new BadRequestException("role", "role is missing", roleNames());
         }
-        String name = request.name(0);
-        String password = given == null ? access.newPassword() : given;
-        Map<String, Object> made = new LinkedHashMap<>();
-        made.put("name", name);
-        List<String> namespaces = bound == null ? List.of() : bound;
-        made.put("role", role.name());
-        made.put("namespaces", namespaces);
-        made.put("first", !access.isAuthRequired());
-        made.put("closed", role == Role.CLIENT ? List.of() : closes.get());
-        if (given == null) {
-            made.put("password", password);
+        String name = request.pathParam(0);
+        String password = requestedPassword == null ? access.newPassword() : requestedPassword;
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", name);
+        List<String> namespaces = requestedNamespaces == null ? List.of() : requestedNamespaces;
+        fields.put("role", role.name());
+        fields.put("namespaces", namespaces);
+        fields.put("first", !access.isAuthRequired());
+        fields.put("closed", role == Role.CLIENT ? List.of() : portsClosedByNewUser.get());
+        if (requestedPassword == null) {
+            fields.put("password", password);
         }
         access.putUser(
                 name,
                 role,
                 namespaces,
                 password,
-                UserAnswers.done(
-                        request, "new user " + name + " = " + role + in(namespaces), 201, made));
+                UserChangeResponses.responder(
+                        request, "new user " + name + " = " + role + namespaceSuffix(namespaces), 201, fields));
     }
 
     /// For the audit log.
-    private static String in(List<String> namespaces) {
+    private static String namespaceSuffix(List<String> namespaces) {
         return namespaces.isEmpty() ? "" : " in " + String.join(", ", namespaces);
     }
 
-    private void change(
+    private void update(
             AdminRequest request,
-            UserInfo old,
+            UserInfo existing,
             @Nullable Role role,
             @Nullable String password,
             @Nullable List<String> namespaces)
             throws BadRequestException {
-        String name = old.name();
-        if (request.onlyNew()) {
-            UserAnswers.exists(request, "there is a user " + name + " already");
+        String name = existing.name();
+        if (request.isCreateOnly()) {
+            UserChangeResponses.respondExists(request, "there is a user " + name + " already");
         } else if (namespaces != null) {
-            bind(request, name, role, password, namespaces);
+            updateWithNamespaces(request, name, role, password, namespaces);
         } else if (role != null && password != null) {
-            String what = "user " + name + " = " + role + " with a new password";
-            access.putUser(name, role, password, changed(request, name, what));
+            String description = "user " + name + " = " + role + " with a new password";
+            access.putUser(name, role, password, responder(request, name, description));
         } else if (role != null) {
-            access.changeRole(name, role, changed(request, name, "user " + name + " = " + role));
+            access.changeRole(name, role, responder(request, name, "user " + name + " = " + role));
         } else if (password != null) {
             access.changePassword(
-                    name, password, changed(request, name, "new password of " + name));
+                    name, password, responder(request, name, "new password of " + name));
         } else {
             throw new BadRequestException(
                     "body", "nothing is to be changed", "role, password, namespaces");
         }
     }
 
-    private void bind(
+    private void updateWithNamespaces(
             AdminRequest request,
             String name,
             @Nullable Role role,
             @Nullable String password,
             List<String> namespaces)
             throws BadRequestException {
-        String where = namespaces.isEmpty() ? " in all namespaces" : in(namespaces);
+        String scope = namespaces.isEmpty() ? " in all namespaces" : namespaceSuffix(namespaces);
         if (role != null && password != null) {
-            String what = "user " + name + " = " + role + where + " with a new password";
-            access.putUser(name, role, namespaces, password, changed(request, name, what));
+            String description = "user " + name + " = " + role + scope + " with a new password";
+            access.putUser(name, role, namespaces, password, responder(request, name, description));
         } else if (role != null) {
-            String what = "user " + name + " = " + role + where;
-            access.changeRole(name, role, namespaces, changed(request, name, what));
+            String description = "user " + name + " = " + role + scope;
+            access.changeRole(name, role, namespaces, responder(request, name, description));
         } else if (password == null) {
             access.changeNamespaces(
-                    name, namespaces, changed(request, name, "user " + name + where));
+                    name, namespaces, responder(request, name, "user " + name + scope));
         } else {
             throw new BadRequestException(
-                    "role", "namespaces come with a password, and without the role", roles());
+                    "role", "namespaces come with a password, and without the role", roleNames());
         }
     }
 
-    private static Consumer<AccessOutcome> changed(AdminRequest request, String name, String what) {
-        return UserAnswers.done(request, what, 200, Map.of("name", name));
+    private static Consumer<AccessOutcome> responder(AdminRequest request, String name, String description) {
+        return UserChangeResponses.responder(request, description, 200, Map.of("name", name));
     }
 
-    private static @Nullable Role role(@Nullable String word) throws BadRequestException {
-        if (word == null) {
+    private static @Nullable Role parseRole(@Nullable String value) throws BadRequestException {
+        if (value == null) {
             return null;
         }
         for (Role role : Role.values()) {
-            if (role.name().equals(word)) {
+            if (role.name().equals(value)) {
                 return role;
             }
         }
-        throw new BadRequestException("role", "role is '" + word + "'", roles());
+        throw new BadRequestException("role", "role is '" + value + "'", roleNames());
     }
 
-    private static String roles() {
+    private static String roleNames() {
         return Arrays.toString(Role.values());
     }
 
     private void remove(AdminRequest request) {
-        String name = request.name(0);
-        if (keepsOne && access.users().size() == 1 && access.user(name).isPresent()) {
-            request.error(
+        String name = request.pathParam(0);
+        if (protectLastUser && access.users().size() == 1 && access.user(name).isPresent()) {
+            request.respondError(
                     409,
                     "LAST_USER",
                     name + " is the last user, and other machines can reach this node",
                     "the removal of the last user on a node that is bound to loopback");
             return;
         }
-        Consumer<AccessOutcome> answer =
-                UserAnswers.done(request, "removal of user " + name, 200, Map.of());
+        Consumer<AccessOutcome> response =
+                UserChangeResponses.responder(request, "removal of user " + name, 200, Map.of());
         access.removeUser(
                 name,
                 outcome -> {
-                    boolean gone =
+                    boolean removed =
                             outcome instanceof AccessOutcome.Done
                                     || outcome instanceof AccessOutcome.NotFound;
-                    if (messaging != null && gone) {
+                    if (messaging != null && removed) {
                         DeletedUserCleanup.removePermissionsAndLimits(messaging.topology(), name)
-                                .thenRun(() -> answer.accept(outcome));
+                                .thenRun(() -> response.accept(outcome));
                     } else {
-                        answer.accept(outcome);
+                        response.accept(outcome);
                     }
                 });
     }
 
-    private static void noUser(AdminRequest request) {
-        request.error(404, "no-user", "there is no user " + request.name(0), "");
+    private static void respondNotFound(AdminRequest request) {
+        request.respondError(404, "no-user", "there is no user " + request.pathParam(0), "");
     }
 }

@@ -28,22 +28,22 @@ import java.util.Map;
 /// `/api/v1/coordination/znodes`: the tree that ZooKeeper's clients use, for people. They see and change all of it, whatever access lists say.
 final class ZnodeCalls {
 
-    private static final int USUAL_LIMIT = 100;
-    private static final int MOST_LIMIT = 10_000;
-    private static final int MOST_ACCESS = 1_000;
-    private static final List<Acl> OPEN = List.of(new Acl(Acl.ALL, AclIdentity.ANYONE));
-    private static final List<AclIdentity> OPERATOR = List.of(AclIdentity.SUPER);
+    private static final int DEFAULT_LIMIT = 100;
+    private static final int MAX_LIMIT = 10_000;
+    private static final int MAX_ACL_ENTRIES = 1_000;
+    private static final List<Acl> OPEN_ACL = List.of(new Acl(Acl.ALL, AclIdentity.ANYONE));
+    private static final List<AclIdentity> OPERATOR_IDENTITY = List.of(AclIdentity.SUPER);
 
     /// The heap that a recursive deletion takes for each znode, beside two copies of its path.
     private static final int DELETION_BYTES = 200;
 
     private static final long MAX_DELETION_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
-    List<Route> routes(CoordinationDoor door) {
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
-                door.route(HttpMethod.GET, "znodes", Right.READ, this::show),
-                door.route(HttpMethod.PUT, "znodes", Right.CHANGE, this::put),
-                door.route(HttpMethod.DELETE, "znodes", Right.CHANGE, this::delete));
+                factory.route(HttpMethod.GET, "znodes", AdminPermission.READ, this::show),
+                factory.route(HttpMethod.PUT, "znodes", AdminPermission.CHANGE, this::put),
+                factory.route(HttpMethod.DELETE, "znodes", AdminPermission.CHANGE, this::delete));
     }
 
     /// Room for the largest znode in Base64, and the JSON around it.
@@ -51,7 +51,7 @@ final class ZnodeCalls {
         return 2 * coordination.limits().requestBytes() + (1 << 20);
     }
 
-    private static String path(AdminRequest request) throws BadRequestException {
+    private static String parsePath(AdminRequest request) throws BadRequestException {
         String path = request.query("path", ZnodePath.ROOT);
         if (!ZnodePath.isValid(path)) {
             throw new BadRequestException("path", "path is '" + path + "'", "/name/name");
@@ -61,19 +61,19 @@ final class ZnodeCalls {
 
     /// A znode and a part of its children, by name.
     private void show(AdminRequest request, Coordination coordination) throws BadRequestException {
-        String path = path(request);
+        String path = parsePath(request);
         String after = request.query("after", "");
-        int limit = request.query("limit", USUAL_LIMIT, MOST_LIMIT);
+        int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
         Znode node = coordination.tree().find(path);
         if (node == null) {
-            noNode(request, path);
+            respondNoNode(request, path);
             return;
         }
-        Map<String, Object> fields = fields(path, node);
+        Map<String, Object> fields = toJson(path, node);
         fields.put("watchers", coordination.watches().count(path));
         fields.put("access", node.acl().entries().stream().map(ZnodeCalls::access).toList());
         byte[] data = node.data();
-        String text = data == null ? null : text(data);
+        String text = data == null ? null : decodeUtf8(data);
         if (text != null) {
             fields.put("text", text);
         } else if (data != null) {
@@ -84,12 +84,12 @@ final class ZnodeCalls {
                 .forEachAfter(
                         after,
                         limit,
-                        child -> children.add(fields(ZnodePath.child(path, child.name()), child)));
+                        child -> children.add(toJson(ZnodePath.child(path, child.name()), child)));
         fields.put("items", children);
-        request.answer(200, fields);
+        request.respond(200, fields);
     }
 
-    static Map<String, Object> fields(String path, Znode node) {
+    static Map<String, Object> toJson(String path, Znode node) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("path", path);
         fields.put("bytes", node.dataLength());
@@ -120,7 +120,7 @@ final class ZnodeCalls {
     }
 
     /// `null`: the bytes are no text.
-    private static @Nullable String text(byte[] data) {
+    private static @Nullable String decodeUtf8(byte[] data) {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(data)).toString();
         } catch (CharacterCodingException bytes) {
@@ -130,31 +130,31 @@ final class ZnodeCalls {
 
     /// Makes a znode or changes its data. With `If-None-Match: *` only the first.
     private void put(AdminRequest request, Coordination coordination) throws BadRequestException {
-        String path = path(request);
-        request.body(
+        String path = parsePath(request);
+        request.readBody(
                 maxBodyBytes(coordination),
                 body -> {
-                    byte[] data = data(body, coordination);
-                    int version = body.number("version", -1, Integer.MAX_VALUE, -1);
-                    boolean parentsToo = body.flag("parents", false);
-                    List<Acl> wanted = access(body);
-                    body.noOthers();
-                    Znode present = coordination.tree().find(path);
+                    byte[] data = parseData(body, coordination);
+                    int version = body.intValue("version", -1, Integer.MAX_VALUE, -1);
+                    boolean createParents = body.booleanValue("parents", false);
+                    List<Acl> acl = access(body);
+                    body.rejectUnknownFields();
+                    Znode existing = coordination.tree().find(path);
                     List<ZnodeChange> changes = new ArrayList<>();
-                    if (present != null && !request.onlyNew()) {
+                    if (existing != null && !request.isCreateOnly()) {
                         changes.add(new ZnodeChange.SetData(path, data, version));
-                        if (!wanted.isEmpty()) {
-                            changes.add(new ZnodeChange.SetAcl(path, wanted, -1));
+                        if (!acl.isEmpty()) {
+                            changes.add(new ZnodeChange.SetAcl(path, acl, -1));
                         }
                     } else {
-                        if (parentsToo) {
-                            parents(coordination, path, changes);
+                        if (createParents) {
+                            createMissingParents(coordination, path, changes);
                         }
                         changes.add(
                                 new ZnodeChange.Create(
                                         path,
                                         data,
-                                        wanted.isEmpty() ? OPEN : wanted,
+                                        acl.isEmpty() ? OPEN_ACL : acl,
                                         CreateMode.PERSISTENT,
                                         0));
                     }
@@ -163,9 +163,9 @@ final class ZnodeCalls {
     }
 
     /// Rejects data that ZooKeeper clients could not have written, and so may be unable to read.
-    static byte @Nullable [] data(JsonBody body, Coordination coordination)
+    static byte @Nullable [] parseData(JsonRequestBody body, Coordination coordination)
             throws BadRequestException {
-        byte[] data = data(body);
+        byte[] data = parseData(body);
         int max = coordination.limits().requestBytes();
         if (data != null && data.length > max) {
             throw new BadRequestException(
@@ -176,36 +176,36 @@ final class ZnodeCalls {
         return data;
     }
 
-    private static byte @Nullable [] data(JsonBody body) throws BadRequestException {
-        String text = body.text("text");
-        String base64 = body.text("base64");
+    private static byte @Nullable [] parseData(JsonRequestBody body) throws BadRequestException {
+        String text = body.string("text");
+        String base64 = body.string("base64");
         if (base64 == null) {
             return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
         }
         try {
             return Base64.getDecoder().decode(base64);
-        } catch (IllegalArgumentException none) {
+        } catch (IllegalArgumentException malformed) {
             throw new BadRequestException("base64", "base64 cannot be decoded", "Base64");
         }
     }
 
     /// Empty if the body does not say.
-    static List<Acl> access(JsonBody body) throws BadRequestException {
+    static List<Acl> access(JsonRequestBody body) throws BadRequestException {
         List<Acl> all = new ArrayList<>();
-        for (JsonBody one : body.objects("access", MOST_ACCESS)) {
-            int permissions = one.number("permissions", 0, Acl.ALL, Acl.ALL);
-            String scheme = one.neededText("scheme");
-            all.add(new Acl(permissions, new AclIdentity(scheme, one.text("id", ""))));
-            one.noOthers();
+        for (JsonRequestBody entry : body.objects("access", MAX_ACL_ENTRIES)) {
+            int permissions = entry.intValue("permissions", 0, Acl.ALL, Acl.ALL);
+            String scheme = entry.requiredString("scheme");
+            all.add(new Acl(permissions, new AclIdentity(scheme, entry.string("id", ""))));
+            entry.rejectUnknownFields();
         }
         return all;
     }
 
-    private static void parents(Coordination coordination, String path, List<ZnodeChange> changes) {
+    private static void createMissingParents(Coordination coordination, String path, List<ZnodeChange> changes) {
         for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
             String parent = path.substring(0, end);
             if (coordination.tree().find(parent) == null) {
-                changes.add(new ZnodeChange.Create(parent, null, OPEN, CreateMode.PERSISTENT, 0));
+                changes.add(new ZnodeChange.Create(parent, null, OPEN_ACL, CreateMode.PERSISTENT, 0));
             }
         }
     }
@@ -213,17 +213,17 @@ final class ZnodeCalls {
     /// With `all=true` also what is below it, in one step.
     private void delete(AdminRequest request, Coordination coordination)
             throws BadRequestException {
-        String path = path(request);
+        String path = parsePath(request);
         List<ZnodeChange> changes = new ArrayList<>();
-        Znode top = coordination.tree().find(path);
-        if (request.query("all", "false").equals("true") && top != null) {
-            TreeCursor cursor = new TreeCursor(path, top);
+        Znode root = coordination.tree().find(path);
+        if (request.query("all", "false").equals("true") && root != null) {
+            TreeCursor cursor = new TreeCursor(path, root);
             long heapBytes = 0;
             while (cursor.next() != null) {
-                String below = cursor.path();
-                heapBytes += DELETION_BYTES + 2L * below.length();
+                String descendant = cursor.path();
+                heapBytes += DELETION_BYTES + 2L * descendant.length();
                 if (heapBytes > MAX_DELETION_BYTES) {
-                    request.error(
+                    request.respondError(
                             409,
                             "TOO_LARGE",
                             "%s is too large to delete in one step with this heap: delete its subtrees first, or use a ZooKeeper client's deleteall"
@@ -231,7 +231,7 @@ final class ZnodeCalls {
                             "%,d znodes".formatted(changes.size()));
                     return;
                 }
-                changes.add(new ZnodeChange.Delete(below, -1));
+                changes.add(new ZnodeChange.Delete(descendant, -1));
             }
             Collections.reverse(changes);
         }
@@ -246,19 +246,19 @@ final class ZnodeCalls {
         coordination.write(
                 0,
                 0,
-                OPERATOR,
+                OPERATOR_IDENTITY,
                 changes,
                 request.onLoop(
                         outcome -> {
-                            Audit.note(
+                            AdminAuditLog.log(
                                     request.principal(),
                                     "%d changes at znode %s".formatted(changes.size(), path),
-                                    failure(outcome) == null ? "done" : "refused");
-                            answer(request, path, outcome);
+                                    firstError(outcome) == null ? "done" : "refused");
+                            respond(request, path, outcome);
                         }));
     }
 
-    private static @Nullable CoordinationError failure(WriteOutcome outcome) {
+    private static @Nullable CoordinationError firstError(WriteOutcome outcome) {
         for (ZnodeChangeResult result : outcome.results()) {
             if (result instanceof ZnodeChangeResult.Failed(var error)
                     && error != CoordinationError.ROLLED_BACK) {
@@ -268,39 +268,39 @@ final class ZnodeCalls {
         return null;
     }
 
-    private static void answer(AdminRequest request, String path, WriteOutcome outcome) {
-        CoordinationError error = failure(outcome);
+    private static void respond(AdminRequest request, String path, WriteOutcome outcome) {
+        CoordinationError error = firstError(outcome);
         if (error == null) {
-            request.answer(200, Map.of("path", path, "changes", outcome.results().size()));
+            request.respond(200, Map.of("path", path, "changes", outcome.results().size()));
             return;
         }
         switch (error) {
-            case NO_NODE -> noNode(request, path);
-            case NODE_EXISTS -> request.error(409, error.name(), path + " exists already", "");
+            case NO_NODE -> respondNoNode(request, path);
+            case NODE_EXISTS -> request.respondError(409, error.name(), path + " exists already", "");
             case BAD_VERSION ->
-                    request.error(409, error.name(), path + " was changed by somebody", "");
-            case NOT_EMPTY -> request.error(409, error.name(), path + " has children", "all=true");
+                    request.respondError(409, error.name(), path + " was changed by somebody", "");
+            case NOT_EMPTY -> request.respondError(409, error.name(), path + " has children", "all=true");
             case NO_CHILDREN_FOR_EPHEMERALS ->
-                    request.error(
+                    request.respondError(
                             409, error.name(), "the parent ends with a session: no children", "");
             case QUOTA_EXCEEDED ->
-                    request.error(409, error.name(), "a quota stands against it", "");
+                    request.respondError(409, error.name(), "a quota stands against it", "");
             case TREE_FULL ->
-                    request.error(
+                    request.respondError(
                             409,
                             error.name(),
                             "the znodes would exceed coordination.max-tree-bytes",
                             "");
             case BAD_ARGUMENTS, INVALID_ACL, NO_AUTH, ROLLED_BACK ->
-                    request.error(400, error.name(), path + " cannot be changed so", "");
+                    request.respondError(400, error.name(), path + " cannot be changed so", "");
             case SESSION_EXPIRED, SESSION_MOVED, UNAVAILABLE ->
-                    request.error(503, error.name(), "the node cannot take changes now", "");
-            case UNKNOWN -> request.error(503, error.name(), "it may have happened", "");
+                    request.respondError(503, error.name(), "the node cannot take changes now", "");
+            case UNKNOWN -> request.respondError(503, error.name(), "it may have happened", "");
         }
     }
 
-    private static void noNode(AdminRequest request, String path) {
-        request.error(
+    private static void respondNoNode(AdminRequest request, String path) {
+        request.respondError(
                 404,
                 "NO_NODE",
                 "there is no znode " + path + ", or no parent for it",

@@ -27,22 +27,22 @@ final class ZnodeTransferCalls {
     /// Leaves room for session ids, which are derived from the zxid.
     private static final long MAX_ZXID = 1L << 62;
 
-    List<Route> routes(CoordinationDoor door) {
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
-                door.route(HttpMethod.POST, "znodes/import", Right.CHANGE, this::importBatch),
-                door.route(HttpMethod.POST, "znodes/export", Right.READ, this::export));
+                factory.route(HttpMethod.POST, "znodes/import", AdminPermission.CHANGE, this::importBatch),
+                factory.route(HttpMethod.POST, "znodes/export", AdminPermission.READ, this::export));
     }
 
     private void importBatch(AdminRequest request, Coordination coordination) {
-        request.body(
+        request.readBody(
                 ZnodeCalls.maxBodyBytes(coordination),
                 body -> {
-                    long zxid = body.longNumber("zxid", 0, MAX_ZXID);
+                    long zxid = body.longValue("zxid", 0, MAX_ZXID);
                     List<ImportedZnode> znodes = new ArrayList<>();
-                    for (JsonBody znode : body.objects("items", MAX_ZNODES)) {
-                        znodes.add(read(znode, coordination));
+                    for (JsonRequestBody znode : body.objects("items", MAX_ZNODES)) {
+                        znodes.add(parseZnode(znode, coordination));
                     }
-                    body.noOthers();
+                    body.rejectUnknownFields();
                     coordination.importZnodes(
                             zxid,
                             znodes,
@@ -50,60 +50,60 @@ final class ZnodeTransferCalls {
                 });
     }
 
-    private static ImportedZnode read(JsonBody znode, Coordination coordination)
+    private static ImportedZnode parseZnode(JsonRequestBody znode, Coordination coordination)
             throws BadRequestException {
-        long ttlMs = znode.longNumber("ttlMs", 0, Znode.MAX_TTL_MS);
-        boolean container = znode.flag("container", false);
+        long ttlMs = znode.longValue("ttlMs", 0, Znode.MAX_TTL_MS);
+        boolean container = znode.booleanValue("container", false);
         if (container && ttlMs > 0) {
             throw new BadRequestException("ttlMs", "a container has no ttlMs", "one of them");
         }
-        ImportedZnode read =
+        ImportedZnode imported =
                 new ImportedZnode(
-                        znode.neededText("path"),
-                        ZnodeCalls.data(znode, coordination),
+                        znode.requiredString("path"),
+                        ZnodeCalls.parseData(znode, coordination),
                         ZnodeCalls.access(znode),
                         container ? Znode.CONTAINER : -ttlMs,
                         new Znode.Stamps(
-                                znode.longNumber("czxid", 0, MAX_ZXID),
-                                znode.longNumber("mzxid", 0, MAX_ZXID),
-                                znode.longNumber("pzxid", 0, MAX_ZXID),
-                                znode.longNumber("createdMs", 0, Long.MAX_VALUE),
-                                znode.longNumber("changedMs", 0, Long.MAX_VALUE)),
+                                znode.longValue("czxid", 0, MAX_ZXID),
+                                znode.longValue("mzxid", 0, MAX_ZXID),
+                                znode.longValue("pzxid", 0, MAX_ZXID),
+                                znode.longValue("createdMs", 0, Long.MAX_VALUE),
+                                znode.longValue("changedMs", 0, Long.MAX_VALUE)),
                         new Znode.Versions(
                                 counter(znode, "version"),
                                 counter(znode, "aclVersion"),
                                 counter(znode, "childrenCreated")));
-        znode.noOthers();
-        return read;
+        znode.rejectUnknownFields();
+        return imported;
     }
 
-    private static int counter(JsonBody znode, String name) throws BadRequestException {
-        return znode.number(name, Integer.MIN_VALUE, Integer.MAX_VALUE, 0);
+    private static int counter(JsonRequestBody znode, String name) throws BadRequestException {
+        return znode.intValue(name, Integer.MIN_VALUE, Integer.MAX_VALUE, 0);
     }
 
     private static void respond(AdminRequest request, int count, ImportOutcome outcome) {
-        Audit.note(
+        AdminAuditLog.log(
                 request.principal(),
                 "import of %d znodes".formatted(count),
                 outcome instanceof ImportOutcome.Imported ? "done" : "refused");
         switch (outcome) {
             case ImportOutcome.Imported(long zxid) ->
-                    request.answer(200, Map.of("imported", count, "zxid", zxid));
+                    request.respond(200, Map.of("imported", count, "zxid", zxid));
             case ImportOutcome.Rejected(String reason) ->
-                    request.error(409, "REJECTED", reason, "");
+                    request.respondError(409, "REJECTED", reason, "");
             case ImportOutcome.Unavailable(String reason) ->
-                    request.error(503, "UNAVAILABLE", reason, "");
+                    request.respondError(503, "UNAVAILABLE", reason, "");
         }
     }
 
     /// Responds with one page of a subtree, read linearizably. An empty page is the end.
     private void export(AdminRequest request, Coordination coordination) {
-        request.body(
+        request.readBody(
                 ZnodeCalls.maxBodyBytes(coordination),
                 body -> {
-                    String path = body.text("path", ZnodePath.ROOT);
-                    String after = body.text("after", "");
-                    body.noOthers();
+                    String path = body.string("path", ZnodePath.ROOT);
+                    String after = body.string("after", "");
+                    body.rejectUnknownFields();
                     if (!ZnodePath.isValid(path)) {
                         throw new BadRequestException(
                                 "path", "path is '" + path + "'", "/name/name");
@@ -119,34 +119,34 @@ final class ZnodeTransferCalls {
                             () ->
                                     onLoop.accept(
                                             () ->
-                                                    request.answer(
+                                                    request.respond(
                                                             200, page(coordination, path, after))),
-                            why -> onLoop.accept(() -> request.error(503, "UNAVAILABLE", why, "")));
+                            reason -> onLoop.accept(() -> request.respondError(503, "UNAVAILABLE", reason, "")));
                 });
     }
 
     private static Map<String, Object> page(Coordination coordination, String path, String after) {
         List<Map<String, Object>> items = new ArrayList<>();
-        Znode top = coordination.tree().find(path);
-        if (top != null) {
+        Znode root = coordination.tree().find(path);
+        if (root != null) {
             TreeCursor cursor =
                     after.isEmpty()
-                            ? new TreeCursor(path, top)
-                            : TreeCursor.after(path, top, after);
+                            ? new TreeCursor(path, root)
+                            : TreeCursor.after(path, root, after);
             long bytes = 0;
             for (Znode node = cursor.next();
                     node != null && items.size() < MAX_ZNODES && bytes < PAGE_BYTES;
                     node = cursor.next()) {
-                String at = cursor.path();
-                items.add(fields(at, node));
-                bytes += (long) at.length() + node.dataLength();
+                String currentPath = cursor.path();
+                items.add(toJson(currentPath, node));
+                bytes += (long) currentPath.length() + node.dataLength();
             }
         }
         return Map.of("items", items, "maxRequestBytes", coordination.limits().requestBytes());
     }
 
-    private static Map<String, Object> fields(String path, Znode node) {
-        Map<String, Object> fields = new LinkedHashMap<>(ZnodeCalls.fields(path, node));
+    private static Map<String, Object> toJson(String path, Znode node) {
+        Map<String, Object> fields = new LinkedHashMap<>(ZnodeCalls.toJson(path, node));
         fields.keySet().removeAll(List.of("bytes", "children"));
         fields.put("pzxid", node.pzxid());
         fields.put("aclVersion", node.aclVersion());

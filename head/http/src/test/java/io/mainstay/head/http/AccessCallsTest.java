@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.UserSecret;
-import io.mainstay.head.http.AdminFixture.Answer;
+import io.mainstay.head.http.AdminFixture.Response;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,7 +47,7 @@ class AccessCallsTest {
     }
 
     @Test
-    void usersOfMessagingCloseMessagingAndUsersAndNothingElse() throws Exception {
+    void messagingUsersCloseOnlyMessagingAndUserRoutes() throws Exception {
         assertThat(api.get("/messaging/queues").status()).isEqualTo(200);
         assertThat(messagingUser("rabbit", "administrator").get())
                 .isInstanceOf(AccessOutcome.Done.class);
@@ -67,7 +67,7 @@ class AccessCallsTest {
                         "/messaging/definitions",
                         "/messaging/connections",
                         "/users")) {
-            Answer refused = api.get(closed);
+            Response refused = api.get(closed);
             assertThat(refused.status()).as(closed).isEqualTo(401);
             assertThat(refused.header("WWW-Authenticate")).contains("Basic realm");
             assertThat(api.get(closed, AdminFixture.as("rabbit")).status())
@@ -84,17 +84,17 @@ class AccessCallsTest {
     }
 
     @Test
-    void aFileThatBringsTheFirstUsersSaysWhatTheyClose() throws Exception {
-        api.definitions.brings = () -> messagingUser("rabbit", "administrator");
+    void importOfFirstUsersReportsClosedProtocols() throws Exception {
+        api.definitions.onLoad = () -> messagingUser("rabbit", "administrator");
 
         assertThat(api.post("/messaging/definitions", "{}").json().path("closed").toString())
                 .startsWith("[\"messaging\"");
-        Answer again = api.post("/messaging/definitions", "{}", AdminFixture.as("rabbit"));
+        Response again = api.post("/messaging/definitions", "{}", AdminFixture.as("rabbit"));
         assertThat(again.json().has("closed")).isFalse();
     }
 
     @Test
-    void portsAreClosedAndOpenedByNameAndWhoComesWithoutCredentialsIsNamed() throws Exception {
+    void portsAreClosedAndOpenedByNameAndUnauthenticatedClientsAreListed() throws Exception {
         assertThat(api.put("/access", "{\"close\":[\"eureka\"]}").message())
                 .contains("no users who could come in");
         assertThat(messagingUser("rabbit", "administrator").get())
@@ -104,24 +104,24 @@ class AccessCallsTest {
         assertThat(api.get("/access").json().path("clients").toString())
                 .contains("\"port\":\"eureka\"", "\"name\":\"CART\"", "\"count\":1");
 
-        Answer closed = api.put("/access", "{\"close\":[\"eureka\",\"http\"]}", rabbit);
+        Response closed = api.put("/access", "{\"close\":[\"eureka\",\"http\"]}", rabbit);
         assertThat(closed.status()).isEqualTo(200);
         assertThat(api.get("/registry/services").status()).isEqualTo(401);
-        Answer access = api.get("/access", rabbit);
+        Response access = api.get("/access", rabbit);
         assertThat(access.json().path("openTo").toString())
                 .isEqualTo(
                         "{\"eureka\":\"users\",\"grpc\":\"everybody on this machine\",\"http\":\"users\",\"zookeeper\":\"everybody on this machine\",\"messaging\":\"users\"}");
         assertThat(access.json().path("clients").size()).isZero();
 
         assertThat(api.put("/access", "{\"open\":[\"http\"]}", rabbit).status()).isEqualTo(200);
-        Answer made = api.put("/users/ann", "{\"role\":\"VIEWER\"}", rabbit);
+        Response made = api.put("/users/ann", "{\"role\":\"VIEWER\"}", rabbit);
         assertThat(made.json().path("closed").toString()).isEqualTo("[\"grpc\",\"zookeeper\"]");
         assertThat(api.get("/registry/services").status()).isEqualTo(200);
     }
 
     @Test
-    void whatIsNoPortIsRefusedWithTheNamesThatAre() throws Exception {
-        Answer unknown = api.put("/access", "{\"open\":[\"amqp\"]}");
+    void unknownPortIsRejectedWithValidNames() throws Exception {
+        Response unknown = api.put("/access", "{\"open\":[\"amqp\"]}");
         assertThat(unknown.status()).isEqualTo(400);
         assertThat(unknown.text("allowed")).isEqualTo("eureka, grpc, http, zookeeper");
         for (String body :

@@ -3,7 +3,7 @@ package io.mainstay.head.http;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.head.base.AccessAuthenticator;
-import io.mainstay.head.web.EventLoops;
+import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.kernel.cluster.SlotMap;
@@ -53,24 +53,24 @@ final class AdminFixture implements AutoCloseable {
     static final String ROOT_PASSWORD = "root password";
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     final AccessService access;
     final RegistryService registry;
     final MessagingService messaging;
-    final NotedDefinitions definitions = new NotedDefinitions();
+    final RecordingDefinitions definitions = new RecordingDefinitions();
 
     /// Why publishers are held back.
     volatile String alarm = "";
 
-    private final Vertx vertx = EventLoops.start(1);
+    private final Vertx vertx = HttpEventLoops.start(1);
     private final HttpClient client = HttpClient.newHttpClient();
     private final SegmentedJournal journal;
     private final RaftGroups groups;
     private final HttpHead head;
 
     /// An answer; the body is null if it is no JSON.
-    record Answer(HttpResponse<String> http, JsonNode json) {
+    record Response(HttpResponse<String> http, JsonNode json) {
         int status() {
             return http.statusCode();
         }
@@ -132,14 +132,14 @@ final class AdminFixture implements AutoCloseable {
         opened.set(groups);
         groups.start();
         registry.start();
-        if (!groups.awaitReady(PATIENCE)) {
+        if (!groups.awaitReady(TIMEOUT)) {
             throw new AssertionError("the raft groups were not ready");
         }
         access = AccessService.open(platform, groups.meta(), users);
         TopologyService topology =
                 new TopologyService(groups.meta(), groups.nodeId(), topologyMachine);
         topology.boot().get(60, TimeUnit.SECONDS);
-        if (!messaging.start(groups, topology, topologyMachine::addWatcher, PATIENCE)) {
+        if (!messaging.start(groups, topology, topologyMachine::addWatcher, TIMEOUT)) {
             throw new AssertionError("messaging did not start");
         }
         head =
@@ -174,7 +174,7 @@ final class AdminFixture implements AutoCloseable {
                                 null,
                                 null,
                                 () -> null),
-                        ConsoleFiles.at("some-page"),
+                        ConsoleFiles.load("some-page"),
                         new AccessAuthenticator(access, !loopback),
                         vertx);
         registry.onListenersOpened();
@@ -189,7 +189,7 @@ final class AdminFixture implements AutoCloseable {
     }
 
     /// Makes the admin `root` and one user for each other role, named after it in lower case, with the same password.
-    void users() throws Exception {
+    void createUsers() throws Exception {
         put("/users/root", "{\"password\":\"" + ROOT_PASSWORD + "\"}");
         for (String role : List.of("OPERATOR", "VIEWER", "SERVICE")) {
             send(
@@ -216,41 +216,41 @@ final class AdminFixture implements AutoCloseable {
         };
     }
 
-    Answer get(String path, String... headers) throws Exception {
+    Response get(String path, String... headers) throws Exception {
         return send("GET", path, "", headers);
     }
 
-    Answer put(String path, String body, String... headers) throws Exception {
+    Response put(String path, String body, String... headers) throws Exception {
         return send("PUT", path, body, headers);
     }
 
-    Answer post(String path, String body, String... headers) throws Exception {
+    Response post(String path, String body, String... headers) throws Exception {
         return send("POST", path, body, headers);
     }
 
-    Answer delete(String path, String... headers) throws Exception {
+    Response delete(String path, String... headers) throws Exception {
         return send("DELETE", path, "", headers);
     }
 
     /// @param path below `/api/v1`, or absolute if it begins with two slashes
-    Answer send(String method, String path, String body, String... headers) throws Exception {
+    Response send(String method, String path, String body, String... headers) throws Exception {
         String url = base() + (path.startsWith("//") ? path.substring(1) : "/api/v1" + path);
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(url))
-                        .timeout(PATIENCE)
+                        .timeout(TIMEOUT)
                         .method(method, BodyPublishers.ofString(body));
         if (headers.length > 0) {
             request.headers(headers);
         }
-        HttpResponse<String> answer = client.send(request.build(), BodyHandlers.ofString());
-        boolean json = answer.body().startsWith("{");
-        return new Answer(answer, MAPPER.readTree(json ? answer.body() : "{\"text\":\"\"}"));
+        HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
+        boolean json = response.body().startsWith("{");
+        return new Response(response, MAPPER.readTree(json ? response.body() : "{\"text\":\"\"}"));
     }
 
     /// The first line of the answer to a request as it stands, for headers that no client lets one write.
     String raw(String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
-            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             InputStream in = socket.getInputStream();
             StringBuilder line = new StringBuilder();

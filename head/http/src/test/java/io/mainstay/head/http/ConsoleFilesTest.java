@@ -3,8 +3,8 @@ package io.mainstay.head.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.head.web.Answers;
-import io.mainstay.head.web.EventLoops;
+import io.mainstay.head.web.HttpResponses;
+import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
 import io.vertx.core.Vertx;
@@ -28,32 +28,32 @@ class ConsoleFilesTest {
     private static final String SCRIPT = "/assets/page-1a2b.js";
 
     private final HttpClient client = HttpClient.newHttpClient();
-    private final Vertx vertx = EventLoops.start(1);
+    private final Vertx vertx = HttpEventLoops.start(1);
     private WebServer server;
 
     @BeforeEach
     void serve() throws Exception {
-        ConsoleFiles page = ConsoleFiles.at("some-page");
+        ConsoleFiles page = ConsoleFiles.load("some-page");
         server =
                 WebServer.start(
                         vertx,
                         1,
                         WebServerConfig.plain("http", "127.0.0.1", 0),
                         request -> {
-                            if (!page.answer(request)) {
-                                Answers.empty(request, 404);
+                            if (!page.serve(request)) {
+                                HttpResponses.empty(request, 404);
                             }
                         });
     }
 
     @AfterEach
-    void end() {
+    void stop() {
         server.close();
         vertx.close().toCompletionStage().toCompletableFuture().join();
     }
 
     @Test
-    void thePageIsAskedForEachTimeAndAllowsNothingFromElsewhere() throws Exception {
+    void indexIsRevalidatedAndHasStrictContentSecurityPolicy() throws Exception {
         HttpResponse<byte[]> page = get("/");
 
         assertThat(page.statusCode()).isEqualTo(200);
@@ -68,7 +68,7 @@ class ConsoleFilesTest {
     }
 
     @Test
-    void aFileWithItsHashInItsNameIsKeptForGood() throws Exception {
+    void hashedAssetIsCachedAsImmutable() throws Exception {
         HttpResponse<byte[]> script = get(SCRIPT);
 
         assertThat(script.statusCode()).isEqualTo(200);
@@ -77,7 +77,7 @@ class ConsoleFilesTest {
     }
 
     @Test
-    void whatTheBrowserHasIsNotSentAgain() throws Exception {
+    void matchingEtagGetsNotModified() throws Exception {
         String etag = header(get("/"), "ETag");
 
         HttpResponse<byte[]> again = send("GET", "/", "If-None-Match", etag);
@@ -87,7 +87,7 @@ class ConsoleFilesTest {
     }
 
     @Test
-    void itIsPackedForThoseWhoUnpack() throws Exception {
+    void gzipIsSentWhenAccepted() throws Exception {
         HttpResponse<byte[]> packed = send("GET", SCRIPT, "Accept-Encoding", "br, gzip");
 
         assertThat(header(packed, "Content-Encoding")).isEqualTo("gzip");
@@ -107,7 +107,7 @@ class ConsoleFilesTest {
     }
 
     @Test
-    void whatIsNotInTheListDoesNotExist() throws Exception {
+    void fileNotInManifestIsNotFound() throws Exception {
         for (String path :
                 new String[] {
                     "/secret.txt",
@@ -124,8 +124,8 @@ class ConsoleFilesTest {
     }
 
     @Test
-    void aPageThatIsMissingIsToldByName() {
-        assertThatThrownBy(() -> ConsoleFiles.at("no-page"))
+    void missingManifestIsReportedByName() {
+        assertThatThrownBy(() -> ConsoleFiles.load("no-page"))
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageContaining("no-page/files.sha256");
     }

@@ -26,12 +26,12 @@ class MessagingCallsTest {
         api.close();
     }
 
-    private AdminFixture.Answer call(String method, String path, String body) throws Exception {
+    private AdminFixture.Response call(String method, String path, String body) throws Exception {
         return api.send(method, "/messaging/" + path, body);
     }
 
     @Test
-    void whatIsPublishedIsShownAndStaysUntilItIsTaken() throws Exception {
+    void publishedMessageIsShownAndStaysUntilDequeued() throws Exception {
         assertThat(call("PUT", "queues/orders", "{\"arguments\":{\"x-max-length\":10}}").status())
                 .isEqualTo(200);
         call("PUT", "exchanges/events", "{\"type\":\"topic\"}");
@@ -68,7 +68,7 @@ class MessagingCallsTest {
     }
 
     @Test
-    void whatItsPublisherSendsTwiceIsTakenOnce() throws Exception {
+    void duplicatePublishIsStoredOnce() throws Exception {
         call("PUT", "queues/orders", "");
         String numbered =
                 "{\"routingKey\":\"orders\",\"payload\":\"one\",\"headers\":{\"x-deduplication-publisher\":\"p\",\"x-deduplication-sequence\":%s}}";
@@ -82,7 +82,7 @@ class MessagingCallsTest {
     }
 
     @Test
-    void whileAnAlarmRingsNothingIsPublished() throws Exception {
+    void publishIsRejectedDuringAlarm() throws Exception {
         call("PUT", "queues/orders", "");
         api.alarm = "low on memory";
         var refused = call("POST", "publish", "{\"routingKey\":\"orders\"}");
@@ -94,7 +94,7 @@ class MessagingCallsTest {
     }
 
     @Test
-    void limitsArePutShownAndTakenAway() throws Exception {
+    void limitsAreSetListedAndRemoved() throws Exception {
         assertThat(call("PUT", "vhost-limits/%2F/max-queues", "{\"most\":1}").json().toString())
                 .isEqualTo("{\"changed\":true}");
         assertThat(call("GET", "vhost-limits", "").json().toString())
@@ -126,9 +126,9 @@ class MessagingCallsTest {
     }
 
     @Test
-    void permissionsAreForUsersWhoAreThere() throws Exception {
+    void permissionsRequireAnExistingUser() throws Exception {
         assertThat(call("PUT", "permissions/guest", "{\"read\":\".*\"}").status()).isEqualTo(200);
-        AdminFixture.Answer refused = call("PUT", "permissions/nobody", "{\"read\":\".*\"}");
+        AdminFixture.Response refused = call("PUT", "permissions/nobody", "{\"read\":\".*\"}");
         assertThat(refused.status()).isEqualTo(404);
         assertThat(refused.code()).isEqualTo("no-user");
         assertThat(call("PUT", "permissions/guest?vhost=none", "{}").status()).isEqualTo(404);
@@ -136,7 +136,7 @@ class MessagingCallsTest {
     }
 
     @Test
-    void queuesAreKeptIfTheyShallBeEmptyAndPurged() throws Exception {
+    void ifEmptyDeleteKeepsNonEmptyQueueAndPurgeEmptiesIt() throws Exception {
         call("PUT", "queues/q", "");
         call(
                 "POST",
@@ -152,12 +152,12 @@ class MessagingCallsTest {
     }
 
     private void publish(String queue, String payload) throws Exception {
-        var answer =
+        var response =
                 call(
                         "POST",
                         "publish",
                         "{\"routingKey\":\"%s\",\"payload\":\"%s\"}".formatted(queue, payload));
-        assertThat(answer.json().toString()).isEqualTo("{\"queues\":1}");
+        assertThat(response.json().toString()).isEqualTo("{\"queues\":1}");
     }
 
     private List<String> payloads(String queue) throws Exception {
@@ -170,7 +170,7 @@ class MessagingCallsTest {
     }
 
     @Test
-    void aLookTakesNothingAndMarksNothing() throws Exception {
+    void peekNeitherRemovesNorMarksRedelivered() throws Exception {
         call("PUT", "queues/q", "{\"arguments\":{\"x-queue-type\":\"quorum\"}}");
         for (int i = 0; i < 3; i++) {
             publish("q", "m" + i);
@@ -195,7 +195,7 @@ class MessagingCallsTest {
     }
 
     @Test
-    void manyMessagesArePublishedInTheirOrderOrNone() throws Exception {
+    void batchIsPublishedInOrderOrRejectedEntirely() throws Exception {
         call("PUT", "queues/q", "");
         call(
                 "PUT",
@@ -210,10 +210,10 @@ class MessagingCallsTest {
                         one.formatted("q", "m1"),
                         one.formatted("full", ""),
                         one.formatted("q", "m2"));
-        var answer = call("POST", "publish/batch", "{\"messages\":[" + messages + "]}").json();
-        assertThat(answer.path("published").intValue()).isEqualTo(3);
-        assertThat(answer.path("unrouted").intValue()).isEqualTo(1);
-        assertThat(answer.path("refused").intValue()).isEqualTo(1);
+        var response = call("POST", "publish/batch", "{\"messages\":[" + messages + "]}").json();
+        assertThat(response.path("published").intValue()).isEqualTo(3);
+        assertThat(response.path("unrouted").intValue()).isEqualTo(1);
+        assertThat(response.path("refused").intValue()).isEqualTo(1);
         assertThat(payloads("q")).containsExactly("m0", "m1", "m2");
 
         String wrong = one.formatted("q", "m3") + ",{\"exchange\":\"none\"}";
@@ -226,7 +226,7 @@ class MessagingCallsTest {
     }
 
     @Test
-    void messagesAreFoundByWhatTheyHold() throws Exception {
+    void messagesAreFoundByContent() throws Exception {
         call("PUT", "queues/q", "");
         for (int i = 0; i < 150; i++) {
             publish("q", "order: " + i);
@@ -251,7 +251,7 @@ class MessagingCallsTest {
     }
 
     @Test
-    void messagesMoveInOrderAndNoMoreThanWereThere() throws Exception {
+    void moveKeepsOrderAndStopsAtInitialCount() throws Exception {
         call("PUT", "queues/dead", "");
         call("PUT", "queues/orders", "");
         for (int i = 0; i < 7; i++) {
@@ -278,7 +278,7 @@ class MessagingCallsTest {
 
     /// Its body lies in pieces, and is put together for a look as for a move.
     @Test
-    void aLargeMessageIsLookedAtAndMovedWhole() throws Exception {
+    void largeMessageIsPeekedAndMovedIntact() throws Exception {
         call("PUT", "queues/dead", "");
         call("PUT", "queues/orders", "");
         String body = "0123456789".repeat(100_000);
@@ -295,7 +295,7 @@ class MessagingCallsTest {
 
     /// Among them where a dead letter died, so that it is counted when it dies again.
     @Test
-    void aMovedMessageKeepsItsNamesAndProperties() throws Exception {
+    void movedMessageKeepsRoutingAndProperties() throws Exception {
         call("PUT", "queues/dead", "");
         call("PUT", "queues/orders", "");
         call("PUT", "exchanges/events", "{\"type\":\"fanout\"}");
@@ -312,7 +312,7 @@ class MessagingCallsTest {
     }
 
     @Test
-    void whatTheTargetRefusesStays() throws Exception {
+    void messagesRejectedByTargetStayInSource() throws Exception {
         call("PUT", "queues/dead", "");
         call(
                 "PUT",
@@ -321,15 +321,15 @@ class MessagingCallsTest {
         for (int i = 0; i < 5; i++) {
             publish("dead", "m" + i);
         }
-        var answer = call("POST", "queues/dead/move", "{\"target\":\"small\"}").json();
-        assertThat(answer.path("moved").intValue()).isEqualTo(2);
-        assertThat(answer.path("stopped").stringValue()).contains("full");
+        var response = call("POST", "queues/dead/move", "{\"target\":\"small\"}").json();
+        assertThat(response.path("moved").intValue()).isEqualTo(2);
+        assertThat(response.path("stopped").stringValue()).contains("full");
         assertThat(payloads("small")).containsExactly("m0", "m1");
         assertThat(payloads("dead")).containsExactly("m2", "m3", "m4");
     }
 
     @Test
-    void listsComeInPagesAndInOrder() throws Exception {
+    void listsArePagedAndSorted() throws Exception {
         for (String name : List.of("a1", "a2", "A3", "b")) {
             call("PUT", "queues/" + name, "");
         }
@@ -350,7 +350,7 @@ class MessagingCallsTest {
     }
 
     @Test
-    void oneQueueAndOneExchangeTellTheirSettingsAndBindings() throws Exception {
+    void queueAndExchangeDetailsIncludeSettingsAndBindings() throws Exception {
         call(
                 "PUT",
                 "queues/q",
@@ -377,7 +377,7 @@ class MessagingCallsTest {
 
     @Test
     void connectionsAndChannelsAreShownAndClosed() throws Exception {
-        OneConnection connection = new OneConnection();
+        StubClientConnection connection = new StubClientConnection();
         api.messaging.clients().onOpened(connection);
         var listed = call("GET", "connections?name=CART", "").json().path("items");
         assertThat(listed.path(0).path("client").stringValue()).isEqualTo("cart <b>1</b>");
@@ -402,9 +402,9 @@ class MessagingCallsTest {
     }
 
     @Test
-    void aViewerSeesFiguresAndNeitherMessagesNorChanges() throws Exception {
+    void viewerReadsStatsButCannotReadMessagesOrWrite() throws Exception {
         call("PUT", "queues/q", "");
-        api.users();
+        api.createUsers();
         for (String path : List.of("queues", "queues/q", "connections", "channels", "consumers")) {
             assertThat(api.get("/messaging/" + path, AdminFixture.as("viewer")).status())
                     .as(path)
@@ -428,7 +428,7 @@ class MessagingCallsTest {
     }
 
     @Test
-    void virtualHostsPoliciesAndPermissionsComeAndGo() throws Exception {
+    void virtualHostsPoliciesAndPermissionsAreCreatedAndDeleted() throws Exception {
         assertThat(call("PUT", "vhosts/v1", "{\"description\":\"d\"}").json().toString())
                 .isEqualTo("{\"changed\":true}");
         assertThat(
@@ -453,7 +453,7 @@ class MessagingCallsTest {
     }
 
     @Test
-    void definitionsAreAnAdminsAndGoThereAndBack() throws Exception {
+    void definitionsImportAndExportRequireAdmin() throws Exception {
         assertThat(call("GET", "definitions", "").json().toString()).isEqualTo("{\"users\":[]}");
         assertThat(call("POST", "definitions", "{\"queues\":[]}").json().toString())
                 .isEqualTo("{\"items\":3,\"leftOut\":[\"a limit\"],\"refused\":[]}");

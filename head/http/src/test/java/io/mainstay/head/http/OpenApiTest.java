@@ -32,10 +32,10 @@ class OpenApiTest {
     @BeforeEach
     void open() throws Exception {
         api = new AdminFixture(directory);
-        var answer = api.get("/openapi.yaml").http();
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.headers().firstValue("Content-Type")).contains("application/yaml");
-        described = map(new Load(LoadSettings.builder().build()).loadFromString(answer.body()));
+        var response = api.get("/openapi.yaml").http();
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("Content-Type")).contains("application/yaml");
+        described = map(new Load(LoadSettings.builder().build()).loadFromString(response.body()));
     }
 
     @AfterEach
@@ -48,7 +48,7 @@ class OpenApiTest {
         return (Map<String, Object>) value;
     }
 
-    private TreeSet<String> calls() {
+    private TreeSet<String> describedRoutes() {
         TreeSet<String> calls = new TreeSet<>();
         map(described.get("paths"))
                 .forEach(
@@ -60,7 +60,7 @@ class OpenApiTest {
     }
 
     @Test
-    void everyCallThatIsDispatchedIsDescribedAndNoOther() {
+    void describedRoutesMatchImplementedRoutes() {
         AdminCalls code =
                 new AdminCalls(
                         new AdminServices(
@@ -73,7 +73,7 @@ class OpenApiTest {
                                 new io.mainstay.platform.sim.SimClock(0),
                                 true),
                         ConsoleFiles.none(),
-                        Authenticator.open(),
+                        Authenticator.allowAll(),
                         WebServerConfig.plain("http", "127.0.0.1", 0));
         TreeSet<String> dispatched = new TreeSet<>();
         code.routes()
@@ -85,30 +85,30 @@ class OpenApiTest {
                                                 + route.method()
                                                         .name()
                                                         .toLowerCase(java.util.Locale.ROOT)));
-        assertThat(calls()).isEqualTo(dispatched);
+        assertThat(describedRoutes()).isEqualTo(dispatched);
     }
 
     @Test
-    void everyDescribedCallAnswers() throws Exception {
+    void everyDescribedRouteResponds() throws Exception {
         assertThat(api.raw("GET /api/v1/registry/events HTTP/1.1\r\nHost: localhost\r\n\r\n"))
                 .contains(" 200 ");
-        api.users();
+        api.createUsers();
         List<String> missing = new ArrayList<>();
-        for (String call : calls()) {
+        for (String call : describedRoutes()) {
             String[] parts = call.split(" ");
             String path = "/" + parts[0].replaceAll("\\{[^}]*}", "x");
             if (path.endsWith("/events")) {
                 // A stream has no end to wait for.
                 continue;
             }
-            var answer =
+            var response =
                     api.send(
                             parts[1].toUpperCase(java.util.Locale.ROOT),
                             path,
                             "",
                             AdminFixture.root());
-            assertThat(answer.status()).as(call).isNotEqualTo(403);
-            if (answer.status() == 405 || answer.code().equals("not-found")) {
+            assertThat(response.status()).as(call).isNotEqualTo(403);
+            if (response.status() == 405 || response.code().equals("not-found")) {
                 missing.add(call);
             }
         }
@@ -116,14 +116,14 @@ class OpenApiTest {
     }
 
     @Test
-    void everyReferenceLeadsSomewhere() {
+    void everyReferenceResolves() {
         List<String> broken = new ArrayList<>();
-        follow(described, broken);
+        collectBrokenReferences(described, broken);
         assertThat(broken).isEmpty();
         assertThat(described).containsEntry("openapi", "3.1.0");
     }
 
-    private void follow(Object value, List<String> broken) {
+    private void collectBrokenReferences(Object value, List<String> broken) {
         if (value instanceof Map<?, ?> object) {
             if (object.get("$ref") instanceof String reference) {
                 Object at = described;
@@ -134,9 +134,9 @@ class OpenApiTest {
                     broken.add(reference);
                 }
             }
-            object.values().forEach(inner -> follow(inner, broken));
+            object.values().forEach(inner -> collectBrokenReferences(inner, broken));
         } else if (value instanceof List<?> list) {
-            list.forEach(inner -> follow(inner, broken));
+            list.forEach(inner -> collectBrokenReferences(inner, broken));
         }
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserSecret;
-import io.mainstay.head.http.AdminFixture.Answer;
+import io.mainstay.head.http.AdminFixture.Response;
 import io.mainstay.head.web.PublicUrl;
 
 import org.junit.jupiter.api.AfterEach;
@@ -48,8 +48,8 @@ class ProxiedConsoleTest {
 
     /// `Host` is that of the node here, as where a proxy changes it.
     @Test
-    void onePageSignsInAndChangesThingsAndAnotherDoesNot() throws Exception {
-        Answer in = api.send("POST", "/session", SIGN_IN.formatted("root"), "Origin", ORIGIN);
+    void onlyThePublicOriginCanSignInAndWrite() throws Exception {
+        Response in = api.send("POST", "/session", SIGN_IN.formatted("root"), "Origin", ORIGIN);
         assertThat(in.status()).isEqualTo(200);
         assertThat(in.header("Set-Cookie")).contains("Secure", "HTTPOnly");
         String cookie = in.header("Set-Cookie").split(";")[0];
@@ -64,8 +64,8 @@ class ProxiedConsoleTest {
 
     /// Without TLS a browser would not send a cookie that is marked as secure.
     @Test
-    void whoComesPastTheProxyHasACookieToo() throws Exception {
-        Answer in = api.send("POST", "/session", SIGN_IN.formatted("root"), "Origin", api.base());
+    void clientBypassingProxyGetsUsableCookie() throws Exception {
+        Response in = api.send("POST", "/session", SIGN_IN.formatted("root"), "Origin", api.base());
         assertThat(in.status()).isEqualTo(200);
         assertThat(in.header("Set-Cookie")).doesNotContain("Secure");
     }
@@ -77,14 +77,14 @@ class ProxiedConsoleTest {
         "mainstay.example:8700, 403",
         "evil.example, 403"
     })
-    void itsNameIsTakenAndNobodyElses(String host, int status) throws Exception {
+    void onlyThePublicHostIsAccepted(String host, int status) throws Exception {
         assertThat(api.raw("GET /api/v1/overview HTTP/1.1\r\nHost: " + host + "\r\n\r\n"))
                 .contains(" " + status + " ");
     }
 
     /// Everybody seems to come from this machine, and the password of guest is known to all.
     @Test
-    void guestDoesNotEnter() throws Exception {
+    void guestIsRejected() throws Exception {
         CompletableFuture<AccessOutcome> made = new CompletableFuture<>();
         api.access.putTaggedUser(
                 "guest",
@@ -102,7 +102,7 @@ class ProxiedConsoleTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"mainstay.example", "ftp://a", "https://", "https://a:b@c", "https://a/?x"})
-    void whatIsNoAddressOfAPageIsRefusedWithASentence(String text) {
+    void invalidPublicUrlIsRejected(String text) {
         assertThatThrownBy(() -> PublicUrl.parse(text)).hasMessageContaining("allowed: https://");
     }
 }

@@ -3,7 +3,7 @@ package io.mainstay.head.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mainstay.head.http.AdminFixture.Answer;
+import io.mainstay.head.http.AdminFixture.Response;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RenewOutcome;
 import io.mainstay.registry.push.ServiceDelta;
@@ -46,8 +46,8 @@ class RegistryCallsTest {
     }
 
     @Test
-    void whatIsRegisteredByHandLivesForADay() throws Exception {
-        Answer done =
+    void manualRegistrationHasOneDayLease() throws Exception {
+        Response done =
                 api.put(
                         ONE,
                         """
@@ -57,7 +57,7 @@ class RegistryCallsTest {
         assertThat(done.status()).as(done.http().body()).isEqualTo(200);
         assertThat(done.json().path("revision").asLong()).isPositive();
 
-        Answer shown = api.get(STORED);
+        Response shown = api.get(STORED);
         assertThat(shown.text("service")).isEqualTo("ORDERS");
         assertThat(shown.text("status")).isEqualTo("UP");
         assertThat(shown.json().path("port").asInt()).isEqualTo(8080);
@@ -84,11 +84,11 @@ class RegistryCallsTest {
     }
 
     @Test
-    void aShortLeaseAndAnotherNamespaceAreTaken() throws Exception {
+    void shortLeaseAndOtherNamespaceAreAccepted() throws Exception {
         String body =
                 "{\"host\":\"h\",\"port\":1,\"leaseDurationMs\":60000,\"status\":\"STARTING\"}";
         assertThat(api.put(ONE + "?namespace=blue", body).status()).isEqualTo(200);
-        Answer shown = api.get(STORED + "?namespace=blue");
+        Response shown = api.get(STORED + "?namespace=blue");
         assertThat(shown.json().path("leaseDurationMs").asInt()).isEqualTo(60_000);
         assertThat(shown.json().path("leaseIntervalMs").asInt()).isEqualTo(60_000);
         assertThat(shown.text("ip")).isEqualTo("h");
@@ -117,17 +117,17 @@ class RegistryCallsTest {
                     {"host":"h","port":80,"hots":"x"}               | field           | attributes, host, ip, labels, leaseDurationMs, leaseIntervalMs, metadata, port, securePort, secureVip, status, vip, weight, zone
                     {"host":"h\\u0007","port":80}                   | INVALID         | ''
                     """)
-    void badInputGetsASentenceAndRegistersNothing(String body, String code, String allowed)
+    void invalidInputIsRejectedAndRegistersNothing(String body, String code, String allowed)
             throws Exception {
-        Answer answer = api.put(ONE, body);
-        assertThat(answer.status()).as(answer.http().body()).isEqualTo(400);
-        assertThat(answer.code()).isEqualTo(code);
-        assertThat(answer.text("allowed")).isEqualTo(allowed);
+        Response response = api.put(ONE, body);
+        assertThat(response.status()).as(response.http().body()).isEqualTo(400);
+        assertThat(response.code()).isEqualTo(code);
+        assertThat(response.text("allowed")).isEqualTo(allowed);
         assertThat(api.get(STORED).status()).isEqualTo(404);
     }
 
     @Test
-    void tooMuchIsRefused() throws Exception {
+    void oversizedRegistrationIsRejected() throws Exception {
         String body = "{\"host\":\"h\",\"port\":1,\"metadata\":{\"a\":\"%s\"}}";
         assertThat(api.put(ONE, body.formatted("a".repeat(70_000))).message())
                 .contains("at most 65536");
@@ -135,7 +135,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void anOperatorsStatusGoesBeforeAndIsTakenBack() throws Exception {
+    void statusOverrideTakesPrecedenceUntilCleared() throws Exception {
         api.put(ONE, "{\"host\":\"h\",\"port\":1}");
         assertThat(api.put(STORED + "/status?value=OUT_OF_SERVICE", "").status()).isEqualTo(200);
         assertThat(api.get(STORED).text("status")).isEqualTo("OUT_OF_SERVICE");
@@ -152,13 +152,13 @@ class RegistryCallsTest {
         assertThat(api.delete(STORED + "/status?value=DOWN").status()).isEqualTo(200);
         assertThat(api.get(STORED).text("status")).isEqualTo("DOWN");
 
-        Answer wrong = api.put(STORED + "/status?value=away", "");
+        Response wrong = api.put(STORED + "/status?value=away", "");
         assertThat(wrong.status()).isEqualTo(400);
         assertThat(wrong.message()).isEqualTo("the status is 'away'");
     }
 
     @Test
-    void anOperatorsWeightStaysUntilItIsTakenBack() throws Exception {
+    void weightOverrideStaysUntilCleared() throws Exception {
         String body = "{\"host\":\"h\",\"port\":1,\"weight\":50}";
         api.put(ONE, body);
         assertThat(api.put(STORED + "/weight?value=7", "").status()).isEqualTo(200);
@@ -169,16 +169,16 @@ class RegistryCallsTest {
         assertThat(api.get(STORED).json().path("weight").asInt()).isEqualTo(50);
 
         for (String wrong : new String[] {"", "-1", "10001", "x"}) {
-            Answer answer = api.put(STORED + "/weight?value=" + wrong, "");
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.text("allowed")).isEqualTo("0 to 10000");
+            Response response = api.put(STORED + "/weight?value=" + wrong, "");
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.text("allowed")).isEqualTo("0 to 10000");
         }
         assertThat(api.put("/registry/instances/ORDERS/other/weight?value=1", "").status())
                 .isEqualTo(404);
     }
 
     @Test
-    void heldInstancesAreLetGo() throws Exception {
+    void protectedInstancesAreReleased() throws Exception {
         String brief = "{\"host\":\"h\",\"port\":1,\"leaseDurationMs\":1000}";
         for (int i = 0; i < 5; i++) {
             api.put("/registry/instances/ORDERS/lost-" + i, brief);
@@ -199,7 +199,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void protectionIsShownAndSwitched() throws Exception {
+    void protectionIsShownAndToggled() throws Exception {
         assertThat(api.get("/registry/protection").json().path("enabled").asBoolean()).isTrue();
         assertThat(api.put("/registry/protection?enabled=false", "").status()).isEqualTo(200);
         await().atMost(Duration.ofSeconds(60))
@@ -209,7 +209,7 @@ class RegistryCallsTest {
     }
 
     @Test
-    void changesComeAsEventsAndEndForWhomIsNoLongerLetIn() throws Exception {
+    void changesAreStreamedUntilClientLosesAuthorization() throws Exception {
         var connection =
                 URI.create(api.base() + "/api/v1/registry/events").toURL().openConnection();
         connection.setReadTimeout(60_000);
@@ -226,7 +226,7 @@ class RegistryCallsTest {
             assertThat(line).contains("\"kind\":\"ADDED\"").contains("\"instanceId\":\"o-1\"");
 
             // From now on nobody is anonymous.
-            api.users();
+            api.createUsers();
             api.delete(STORED, AdminFixture.root());
             while (line != null) {
                 line = events.readLine();
@@ -236,13 +236,13 @@ class RegistryCallsTest {
     }
 
     @Test
-    void subscribersAreListedWithTheirSelectorsAndHowFarBehindTheyAre() throws Exception {
+    void subscribersAreListedWithSelectorsAndLag() throws Exception {
         subscribe("ORDERS", InstanceSelector.of(List.of("a"), Map.of("version", "2")), "slow", false);
         subscribe("ORDERS", InstanceSelector.ALL, "quick", true);
         subscribe("PAYMENT", InstanceSelector.ALL, "other", true);
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> api.get("/registry/subscribers").json().path("behind").asInt() == 1);
-        Answer all = api.get("/registry/subscribers?limit=2");
+        Response all = api.get("/registry/subscribers?limit=2");
         assertThat(all.json().path("subscriptions").asInt()).isEqualTo(3);
         assertThat(all.json().path("items").size()).isEqualTo(2);
         var slow = all.json().path("items").path(0);
@@ -267,13 +267,13 @@ class RegistryCallsTest {
         assertThat(api.get("/registry/subscribers?namespace=x").json().path("items").size())
                 .isZero();
         for (String limit : List.of("0", "1001", "x")) {
-            Answer bad = api.get("/registry/subscribers?limit=" + limit);
+            Response bad = api.get("/registry/subscribers?limit=" + limit);
             assertThat(bad.status()).isEqualTo(400);
             assertThat(bad.text("allowed")).isEqualTo("1 to 1000");
         }
     }
 
-    private void subscribe(String service, InstanceSelector selector, String who, boolean ready) {
+    private void subscribe(String service, InstanceSelector selector, String client, boolean ready) {
         api.registry
                 .pushEngine()
                 .subscribe(
@@ -281,7 +281,7 @@ class RegistryCallsTest {
                         service,
                         selector,
                         0,
-                        who,
+                        client,
                         new PushSubscriber() {
                             @Override
                             public boolean isReady() {

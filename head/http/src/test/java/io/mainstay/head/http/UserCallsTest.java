@@ -2,7 +2,7 @@ package io.mainstay.head.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.head.http.AdminFixture.Answer;
+import io.mainstay.head.http.AdminFixture.Response;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,7 +15,7 @@ import java.nio.file.Path;
 
 class UserCallsTest {
 
-    private static final String[] ONLY_NEW = {"If-None-Match", "*"};
+    private static final String[] CREATE_ONLY = {"If-None-Match", "*"};
 
     @TempDir Path directory;
 
@@ -38,7 +38,7 @@ class UserCallsTest {
     }
 
     @Test
-    void aUserWhoGoesTakesPermissionsAndLimitsOfMessagingAlong() throws Exception {
+    void deletingUserRemovesItsMessagingPermissionsAndLimits() throws Exception {
         String password = api.put("/users/root", "").text("password");
         String[] root = AdminFixture.basic("root", password);
         String shop = "{\"role\":\"SERVICE\",\"password\":\"a long password\"}";
@@ -58,19 +58,19 @@ class UserCallsTest {
     }
 
     @Test
-    void theFirstUserIsAnAdminWithARandomPasswordAndClosesTheDoor() throws Exception {
+    void firstUserIsAdminWithRandomPasswordAndEnablesAuthentication() throws Exception {
         assertThat(api.get("/overview").status()).isEqualTo(200);
-        Answer viewer = api.put("/users/ann", "{\"role\":\"VIEWER\"}");
+        Response viewer = api.put("/users/ann", "{\"role\":\"VIEWER\"}");
         assertThat(viewer.status()).isEqualTo(409);
         assertThat(viewer.message()).contains("must be an admin");
 
-        Answer made = api.put("/users/root", "");
+        Response made = api.put("/users/root", "");
         assertThat(made.status()).isEqualTo(201);
         assertThat(made.text("role")).isEqualTo("ADMIN");
         String password = made.text("password");
         assertThat(password).hasSize(24);
 
-        Answer anonymous = api.get("/overview");
+        Response anonymous = api.get("/overview");
         assertThat(anonymous.status()).isEqualTo(401);
         assertThat(anonymous.message()).contains("has users");
         assertThat(anonymous.header("WWW-Authenticate")).contains("Basic realm", "Bearer realm");
@@ -86,7 +86,7 @@ class UserCallsTest {
 
     @Test
     void usersAreChangedShownAndRemoved() throws Exception {
-        api.users();
+        api.createUsers();
         String[] root = AdminFixture.root();
 
         assertThat(api.get("/users/viewer", root).text("role")).isEqualTo("VIEWER");
@@ -96,7 +96,7 @@ class UserCallsTest {
         // The password stayed.
         assertThat(api.get("/overview", AdminFixture.as("viewer")).status()).isEqualTo(200);
 
-        assertThat(api.put("/users/viewer", "{\"role\":\"VIEWER\"}", with(root, ONLY_NEW)).status())
+        assertThat(api.put("/users/viewer", "{\"role\":\"VIEWER\"}", with(root, CREATE_ONLY)).status())
                 .isEqualTo(412);
         assertThat(api.get("/users/viewer", root).text("role")).isEqualTo("OPERATOR");
 
@@ -125,29 +125,29 @@ class UserCallsTest {
                     a%3Ab     | {"role":"VIEWER"}                      | INVALID  | ''
                     a%0Ab     | {"role":"VIEWER"}                      | INVALID  | ''
                     """)
-    void badInputGetsASentenceAndChangesNothing(
+    void invalidInputIsRejectedAndChangesNothing(
             String name, String body, String code, String allowed) throws Exception {
-        api.users();
-        Answer answer = api.put("/users/" + name, body, AdminFixture.root());
-        assertThat(answer.status()).as(answer.http().body()).isEqualTo(400);
-        assertThat(answer.code()).isEqualTo(code);
-        assertThat(answer.text("allowed")).isEqualTo(allowed);
-        assertThat(answer.message()).isNotEmpty();
+        api.createUsers();
+        Response response = api.put("/users/" + name, body, AdminFixture.root());
+        assertThat(response.status()).as(response.http().body()).isEqualTo(400);
+        assertThat(response.code()).isEqualTo(code);
+        assertThat(response.text("allowed")).isEqualTo(allowed);
+        assertThat(response.message()).isNotEmpty();
         assertThat(api.access.users()).hasSize(4);
     }
 
     @Test
-    void aBodyBeyondItsLimitIsRefused() throws Exception {
-        api.users();
+    void oversizedBodyIsRejected() throws Exception {
+        api.createUsers();
         String body = "{\"role\":\"VIEWER\",\"password\":\"" + "a".repeat(5_000) + "\"}";
         assertThat(api.put("/users/ann", body, AdminFixture.root()).status()).isEqualTo(413);
     }
 
     @Test
-    void aTokenIsShownOnceAndWorksUntilItGoes() throws Exception {
-        api.users();
+    void tokenIsShownOnceAndWorksUntilDeleted() throws Exception {
+        api.createUsers();
         String[] root = AdminFixture.root();
-        Answer made = api.put("/users/operator/tokens/ci", "", root);
+        Response made = api.put("/users/operator/tokens/ci", "", root);
         assertThat(made.status()).isEqualTo(200);
         String token = made.text("token");
         assertThat(token).hasSize(43);
@@ -157,7 +157,7 @@ class UserCallsTest {
         assertThat(api.get("/users/operator", root).http().body())
                 .contains("\"tokens\":[\"ci\"]")
                 .doesNotContain(token);
-        assertThat(api.put("/users/operator/tokens/ci", "", with(root, ONLY_NEW)).status())
+        assertThat(api.put("/users/operator/tokens/ci", "", with(root, CREATE_ONLY)).status())
                 .isEqualTo(412);
         assertThat(api.get("/session", bearer).status()).isEqualTo(200);
 
@@ -174,8 +174,8 @@ class UserCallsTest {
     }
 
     @Test
-    void everybodyChangesTheirOwnPasswordAndOnlyAdminsThatOfOthers() throws Exception {
-        api.users();
+    void usersChangeOwnPasswordAndOnlyAdminsChangeOthers() throws Exception {
+        api.createUsers();
         String[] viewer = AdminFixture.as("viewer");
         String change = "{\"password\":\"another password\",\"current\":\"%s\"}";
 
@@ -191,7 +191,7 @@ class UserCallsTest {
         String[] changed = AdminFixture.basic("viewer", "another password");
         assertThat(api.get("/overview", changed).status()).isEqualTo(200);
 
-        Answer reset = api.put("/users/viewer/password", "", AdminFixture.root());
+        Response reset = api.put("/users/viewer/password", "", AdminFixture.root());
         assertThat(reset.text("password")).hasSize(24);
         assertThat(api.get("/overview", changed).status()).isEqualTo(401);
         assertThat(api.put("/users/nobody/password", "", AdminFixture.root()).status())
@@ -199,14 +199,14 @@ class UserCallsTest {
     }
 
     @Test
-    void theLastUserGoesWhereOnlyThisMachineCanEnter() throws Exception {
+    void lastUserCanBeDeletedOnLoopbackNode() throws Exception {
         api.put("/users/root", "{\"password\":\"" + AdminFixture.ROOT_PASSWORD + "\"}");
         assertThat(api.delete("/users/root", AdminFixture.root()).status()).isEqualTo(200);
         assertThat(api.get("/overview").status()).isEqualTo(200);
     }
 
     @Test
-    void theLastUserStaysWhereOtherMachinesCanEnter(@TempDir Path other) throws Exception {
+    void lastUserCannotBeDeletedOnNonLoopbackNode(@TempDir Path other) throws Exception {
         try (AdminFixture open = new AdminFixture(other, false)) {
             assertThat(open.get("/overview").status()).isEqualTo(401);
             var done = new java.util.concurrent.CompletableFuture<Object>();
@@ -216,8 +216,8 @@ class UserCallsTest {
                     AdminFixture.ROOT_PASSWORD,
                     done::complete);
             done.get(60, java.util.concurrent.TimeUnit.SECONDS);
-            Answer answer = open.delete("/users/root", AdminFixture.root());
-            assertThat(answer.code()).isEqualTo("LAST_USER");
+            Response response = open.delete("/users/root", AdminFixture.root());
+            assertThat(response.code()).isEqualTo("LAST_USER");
             assertThat(open.get("/overview", AdminFixture.root()).status()).isEqualTo(200);
         }
     }

@@ -37,80 +37,80 @@ import java.util.TreeSet;
 record AclCalls(AclStore acls) {
 
     private static final Logger AUDIT = LoggerFactory.getLogger("audit");
-    private static final int MOST_CHARACTERS = 1_024;
-    private static final int NAMED = 10;
+    private static final int MAX_CHARACTERS = 1_024;
+    private static final int MAX_AUDITED_ACLS = 10;
     private static final Set<Byte> RESOURCES = Set.of(KafkaAcl.TOPIC, KafkaAcl.GROUP, KafkaAcl.TRANSACTIONAL_ID);
 
-    void create(Call call) {
-        CreateAclsResponseData answer = new CreateAclsResponseData();
+    void create(KafkaCall call) {
+        CreateAclsResponseData response = new CreateAclsResponseData();
         List<KafkaAcl> added = new ArrayList<>();
-        for (AclCreation wish : call.data(CreateAclsRequestData.class).creations()) {
+        for (AclCreation creation : call.data(CreateAclsRequestData.class).creations()) {
             KafkaAcl acl =
                     new KafkaAcl(
-                            wish.resourceType(),
-                            wish.resourcePatternType(),
-                            wish.resourceName(),
-                            wish.principal(),
-                            wish.host(),
-                            wish.operation(),
-                            wish.permissionType());
-            String wrong = wrong(acl);
-            answer.results().add(new AclCreationResult());
-            if (wrong == null) {
+                            creation.resourceType(),
+                            creation.resourcePatternType(),
+                            creation.resourceName(),
+                            creation.principal(),
+                            creation.host(),
+                            creation.operation(),
+                            creation.permissionType());
+            String error = validate(acl);
+            response.results().add(new AclCreationResult());
+            if (error == null) {
                 added.add(acl);
             } else {
-                answer.results()
+                response.results()
                         .getLast()
                         .setErrorCode(Errors.INVALID_REQUEST.code())
-                        .setErrorMessage(wrong);
+                        .setErrorMessage(error);
             }
         }
         acls.change(added, List.of())
                 .thenAccept(
                         problem -> {
-                            note(call, "making", added, problem);
+                            audit(call, "making", added, problem);
                             if (!problem.isEmpty()) {
-                                answer.results().stream()
+                                response.results().stream()
                                         .filter(each -> each.errorCode() == Errors.NONE.code())
                                         .forEach(
                                                 each ->
-                                                        each.setErrorCode(failed())
+                                                        each.setErrorCode(storeErrorCode())
                                                                 .setErrorMessage(problem));
                             }
-                            call.answer(answer);
+                            call.respond(response);
                         });
     }
 
     /// Control characters are replaced, so that no name forges a line.
-    private static void note(Call call, String what, Collection<KafkaAcl> acls, String problem) {
-        String names = acls.stream().limit(NAMED).map(KafkaAcl::toString).collect(joining(", "));
+    private static void audit(KafkaCall call, String action, Collection<KafkaAcl> acls, String problem) {
+        String names = acls.stream().limit(MAX_AUDITED_ACLS).map(KafkaAcl::toString).collect(joining(", "));
         AUDIT.info(
                 "{} {} ACLs ({}) by {}: {}",
-                what,
+                action,
                 acls.size(),
                 names.replaceAll("[\\p{Cntrl}\\p{Cf}\\u2028\\u2029]", "?"),
                 call.context().principal().getName(),
                 problem.isEmpty() ? "done" : "not done");
     }
 
-    private static short failed() {
+    private static short storeErrorCode() {
         return Errors.COORDINATOR_NOT_AVAILABLE.code();
     }
 
     /// What would never have an effect is refused, so that nobody relies on it.
-    private static @Nullable String wrong(KafkaAcl acl) {
+    private static @Nullable String validate(KafkaAcl acl) {
         if (!RESOURCES.contains(acl.resource())) {
             return "ACLs are of topics, groups and transactional ids; what concerns the whole cluster goes by the roles of users";
         }
         if (acl.pattern() != KafkaAcl.LITERAL && acl.pattern() != KafkaAcl.PREFIXED) {
             return "the pattern is literal or prefixed";
         }
-        if (acl.name().isEmpty() || acl.name().length() > MOST_CHARACTERS) {
+        if (acl.name().isEmpty() || acl.name().length() > MAX_CHARACTERS) {
             return "the name of the resource has 1 to 1024 characters";
         }
         if (!acl.principal().matches("User:.{1,1024}")
                 || acl.host().isEmpty()
-                || acl.host().length() > MOST_CHARACTERS) {
+                || acl.host().length() > MAX_CHARACTERS) {
             return "the principal is User: and a name, or User:*; the host an address or *";
         }
         AclOperation operation = AclOperation.fromCode(acl.operation());
@@ -122,22 +122,22 @@ record AclCalls(AclStore acls) {
                 : "an ACL allows or denies";
     }
 
-    void describe(Call call) {
-        DescribeAclsRequestData asked = call.data(DescribeAclsRequestData.class);
+    void describe(KafkaCall call) {
+        DescribeAclsRequestData request = call.data(DescribeAclsRequestData.class);
         Filter filter =
                 new Filter(
-                        asked.resourceTypeFilter(),
-                        asked.resourceNameFilter(),
-                        asked.patternTypeFilter(),
-                        asked.principalFilter(),
-                        asked.hostFilter(),
-                        asked.operation(),
-                        asked.permissionType());
-        DescribeAclsResponseData answer = new DescribeAclsResponseData();
+                        request.resourceTypeFilter(),
+                        request.resourceNameFilter(),
+                        request.patternTypeFilter(),
+                        request.principalFilter(),
+                        request.hostFilter(),
+                        request.operation(),
+                        request.permissionType());
+        DescribeAclsResponseData response = new DescribeAclsResponseData();
         DescribeAclsResource last = null;
         // They are in the order of their resources.
         for (KafkaAcl acl : acls.current().all()) {
-            if (!filter.fits(acl)) {
+            if (!filter.matches(acl)) {
                 continue;
             }
             if (last == null
@@ -149,7 +149,7 @@ record AclCalls(AclStore acls) {
                                 .setResourceType(acl.resource())
                                 .setResourceName(acl.name())
                                 .setPatternType(acl.pattern());
-                answer.resources().add(last);
+                response.resources().add(last);
             }
             last.acls()
                     .add(
@@ -159,25 +159,25 @@ record AclCalls(AclStore acls) {
                                     .setOperation(acl.operation())
                                     .setPermissionType(acl.permission()));
         }
-        call.answer(answer);
+        call.respond(response);
     }
 
-    void delete(Call call) {
-        DeleteAclsResponseData answer = new DeleteAclsResponseData();
+    void delete(KafkaCall call) {
+        DeleteAclsResponseData response = new DeleteAclsResponseData();
         Set<KafkaAcl> removed = new TreeSet<>();
-        for (DeleteAclsFilter asked : call.data(DeleteAclsRequestData.class).filters()) {
+        for (DeleteAclsFilter request : call.data(DeleteAclsRequestData.class).filters()) {
             Filter filter =
                     new Filter(
-                            asked.resourceTypeFilter(),
-                            asked.resourceNameFilter(),
-                            asked.patternTypeFilter(),
-                            asked.principalFilter(),
-                            asked.hostFilter(),
-                            asked.operation(),
-                            asked.permissionType());
+                            request.resourceTypeFilter(),
+                            request.resourceNameFilter(),
+                            request.patternTypeFilter(),
+                            request.principalFilter(),
+                            request.hostFilter(),
+                            request.operation(),
+                            request.permissionType());
             DeleteAclsFilterResult result = new DeleteAclsFilterResult();
             if (filter.hasUnknownCode()) {
-                answer.filterResults()
+                response.filterResults()
                         .add(
                                 result.setErrorCode(Errors.INVALID_REQUEST.code())
                                         .setErrorMessage(
@@ -185,7 +185,7 @@ record AclCalls(AclStore acls) {
                 continue;
             }
             for (KafkaAcl acl : acls.current().all()) {
-                if (filter.fits(acl)) {
+                if (filter.matches(acl)) {
                     removed.add(acl);
                     result.matchingAcls()
                             .add(
@@ -199,21 +199,21 @@ record AclCalls(AclStore acls) {
                                             .setPermissionType(acl.permission()));
                 }
             }
-            answer.filterResults().add(result);
+            response.filterResults().add(result);
         }
         acls.change(List.of(), removed)
                 .thenAccept(
                         problem -> {
-                            note(call, "deleting", removed, problem);
+                            audit(call, "deleting", removed, problem);
                             if (!problem.isEmpty()) {
-                                answer.filterResults()
+                                response.filterResults()
                                         .forEach(
                                                 each ->
-                                                        each.setErrorCode(failed())
+                                                        each.setErrorCode(storeErrorCode())
                                                                 .setErrorMessage(problem)
                                                                 .setMatchingAcls(List.of()));
                             }
-                            call.answer(answer);
+                            call.respond(response);
                         });
     }
 
@@ -236,9 +236,9 @@ record AclCalls(AclStore acls) {
                     || AclPermissionType.fromCode(permission).isUnknown();
         }
 
-        boolean fits(KafkaAcl acl) {
+        boolean matches(KafkaAcl acl) {
             return (resource == ANY || resource == acl.resource())
-                    && isNamed(acl)
+                    && matchesName(acl)
                     && (principal == null || principal.equals(acl.principal()))
                     && (host == null || host.equals(acl.host()))
                     && (operation == ANY || operation == acl.operation())
@@ -246,7 +246,7 @@ record AclCalls(AclStore acls) {
                             || permission == acl.permission());
         }
 
-        private boolean isNamed(KafkaAcl acl) {
+        private boolean matchesName(KafkaAcl acl) {
             if (pattern == PatternType.MATCH.code()) {
                 return name == null || acl.matchesResource(acl.resource(), name);
             }

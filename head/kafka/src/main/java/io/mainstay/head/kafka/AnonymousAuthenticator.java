@@ -2,9 +2,9 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Credentials;
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.base.Verdict;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.AuthResult;
 
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 /// ACLs apply to it and it cannot change users, ACLs or quotas.
 final class AnonymousAuthenticator implements Authenticator {
 
-    private static final Principal ANONYMOUS =
-            new Principal(KafkaPrincipal.ANONYMOUS.getName(), Role.SERVICE);
+    private static final ClientPrincipal ANONYMOUS =
+            new ClientPrincipal(KafkaPrincipal.ANONYMOUS.getName(), Role.SERVICE);
 
     @Override
     public boolean isRequired() {
@@ -23,17 +23,17 @@ final class AnonymousAuthenticator implements Authenticator {
     }
 
     @Override
-    public Principal refresh(Principal entered) {
+    public ClientPrincipal refresh(ClientPrincipal principal) {
         return ANONYMOUS;
     }
 
     @Override
-    public Verdict checkFast(Credentials credentials) {
-        return new Verdict.Denied();
+    public AuthResult checkFast(AuthCredentials credentials) {
+        return new AuthResult.Denied();
     }
 
     @Override
-    public void check(Credentials credentials, Consumer<Verdict> done) {
+    public void check(AuthCredentials credentials, Consumer<AuthResult> done) {
         done.accept(checkFast(credentials));
     }
 }

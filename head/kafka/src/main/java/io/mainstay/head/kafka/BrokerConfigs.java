@@ -19,7 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /// Describes a node with the keys of a Kafka broker. All are read-only.
-record BrokerConfigs(KafkaConfig config, TopicStore logs, Brokers brokers) {
+record BrokerConfigs(KafkaConfig config, TopicStore logs, BrokerAddresses brokers) {
 
     /// The largest number of replicas that a partition has.
     private static final int MAX_REPLICAS = 3;
@@ -73,7 +73,7 @@ record BrokerConfigs(KafkaConfig config, TopicStore logs, Brokers brokers) {
     }
 
     /// Fills in the result. The empty name stands for cluster-wide overrides, which do not exist.
-    void describe(Call call, DescribeConfigsResource resource, DescribeConfigsResult result) {
+    void describe(KafkaCall call, DescribeConfigsResource resource, DescribeConfigsResult result) {
         String name = resource.resourceName();
         if (name.isEmpty()) {
             return;
@@ -107,12 +107,12 @@ record BrokerConfigs(KafkaConfig config, TopicStore logs, Brokers brokers) {
                 .setSynonyms(synonyms ? List.of(itself) : List.of());
     }
 
-    private List<Entry> entries(Call call) {
+    private List<Entry> entries(KafkaCall call) {
         int replicas = Math.min(MAX_REPLICAS, logs.replication().nodes().size());
         List<Entry> all = new ArrayList<>(FIXED);
         TOPIC_DEFAULTS.forEach(
                 one -> all.add(new Entry(one.key(), one.type(), one.setting().defaultValue())));
-        all.add(new Entry("auto.create.topics.enable", ConfigType.BOOLEAN, config.createTopics()));
+        all.add(new Entry("auto.create.topics.enable", ConfigType.BOOLEAN, config.autoCreateTopics()));
         all.add(new Entry("broker.id", ConfigType.INT, logs.nodeId()));
         all.add(new Entry("node.id", ConfigType.INT, logs.nodeId()));
         all.add(new Entry("default.replication.factor", ConfigType.INT, replicas));
@@ -125,14 +125,14 @@ record BrokerConfigs(KafkaConfig config, TopicStore logs, Brokers brokers) {
                         "transaction.max.timeout.ms",
                         ConfigType.INT,
                         config.transactionMaxTimeoutMs()));
-        all.add(new Entry("num.partitions", ConfigType.INT, config.partitions()));
+        all.add(new Entry("num.partitions", ConfigType.INT, config.defaultPartitions()));
         all.add(new Entry("replica.lag.time.max.ms", ConfigType.LONG, ReplicationStatus.MAX_LAG_MS));
         all.add(new Entry("socket.request.max.bytes", ConfigType.INT, config.maxRequestBytes()));
-        Advertised here = brokers.of(logs.nodeId(), call);
-        if (here != null) {
+        AdvertisedAddress address = brokers.addressOf(logs.nodeId(), call);
+        if (address != null) {
             String listener = call.context().listenerName();
-            String address = "%s://%s:%d".formatted(listener, here.host(), here.port());
-            all.add(new Entry("advertised.listeners", ConfigType.LIST, address));
+            String listenerUrl = "%s://%s:%d".formatted(listener, address.host(), address.port());
+            all.add(new Entry("advertised.listeners", ConfigType.LIST, listenerUrl));
         }
         all.sort(Comparator.comparing(Entry::key));
         return all;

@@ -53,22 +53,22 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
                 .id();
     }
 
-    void describe(Call call) {
-        DescribeConfigsRequestData asked = call.data(DescribeConfigsRequestData.class);
-        DescribeConfigsResponseData answer = new DescribeConfigsResponseData();
-        for (DescribeConfigsResource resource : asked.resources()) {
+    void describe(KafkaCall call) {
+        DescribeConfigsRequestData request = call.data(DescribeConfigsRequestData.class);
+        DescribeConfigsResponseData response = new DescribeConfigsResponseData();
+        for (DescribeConfigsResource resource : request.resources()) {
             DescribeConfigsResult result =
                     new DescribeConfigsResult()
                             .setResourceType(resource.resourceType())
                             .setResourceName(resource.resourceName());
-            answer.results().add(result);
+            response.results().add(result);
             if (ConfigResource.Type.forId(resource.resourceType()) == ConfigResource.Type.UNKNOWN
                     || (GroupConfigs.isGroup(resource.resourceType())
                             && resource.resourceName().isEmpty())) {
                 result.setErrorCode(Errors.INVALID_REQUEST.code())
                         .setErrorMessage("Unknown resource type, or a group without a name");
             } else if (GroupConfigs.isGroup(resource.resourceType())) {
-                result.setConfigs(groups.described(resource, asked));
+                result.setConfigs(groups.describe(resource, request));
             } else if (BrokerConfigs.isBroker(resource.resourceType())) {
                 broker.describe(call, resource, result);
             } else if (isTopic(resource.resourceType())) {
@@ -81,19 +81,19 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
                                             : Errors.INVALID_TOPIC_EXCEPTION)
                                     .code());
                 } else {
-                    result.setConfigs(described(topic, resource, asked));
+                    result.setConfigs(describeTopic(topic, resource, request));
                 }
             }
         }
-        call.answer(answer);
+        call.respond(response);
     }
 
     private static boolean isTopic(byte type) {
         return type == ConfigResource.Type.TOPIC.id();
     }
 
-    private static List<DescribeConfigsResourceResult> described(
-            TopicView topic, DescribeConfigsResource resource, DescribeConfigsRequestData asked) {
+    private static List<DescribeConfigsResourceResult> describeTopic(
+            TopicView topic, DescribeConfigsResource resource, DescribeConfigsRequestData request) {
         List<DescribeConfigsResourceResult> all = new ArrayList<>();
         List<String> keys = resource.configurationKeys();
         for (TopicSetting setting : TopicSetting.values()) {
@@ -106,10 +106,10 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
                             .setValue(topic.setting(setting))
                             .setConfigSource(sourceOf(topic, setting))
                             .setConfigType(typeOf(setting).id());
-            if (asked.includeDocumentation()) {
+            if (request.includeDocumentation()) {
                 one.setDocumentation(setting.description());
             }
-            if (asked.includeSynonyms()) {
+            if (request.includeSynonyms()) {
                 one.setSynonyms(
                         List.of(
                                 new DescribeConfigsSynonym()
@@ -134,11 +134,11 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
     }
 
     /// The older request: what it does not name is as usual again.
-    void replace(Call call) {
-        AlterConfigsRequestData asked = call.data(AlterConfigsRequestData.class);
+    void legacyAlterConfigs(KafkaCall call) {
+        AlterConfigsRequestData request = call.data(AlterConfigsRequestData.class);
         List<AlterConfigsResourceResponse> results = new ArrayList<>();
-        List<CompletableFuture<?>> made = new ArrayList<>();
-        for (var resource : asked.resources()) {
+        List<CompletableFuture<?>> pending = new ArrayList<>();
+        for (var resource : request.resources()) {
             AlterConfigsResourceResponse result =
                     new AlterConfigsResourceResponse()
                             .setResourceType(resource.resourceType())
@@ -155,8 +155,8 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
                 topic.settings().keySet().forEach(key -> changes.put(key, null));
             }
             resource.configs().forEach(one -> changes.put(one.name(), one.value()));
-            Told malformed =
-                    malformed(
+            AlterResult invalid =
+                    validateOperations(
                             resource.configs().stream()
                                     .map(
                                             one ->
@@ -164,78 +164,78 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
                                                             .setName(one.name())
                                                             .setValue(one.value()))
                                     .toList());
-            made.add(
-                    (malformed != null
-                                    ? CompletableFuture.completedFuture(malformed)
-                                    : change(
+            pending.add(
+                    (invalid != null
+                                    ? CompletableFuture.completedFuture(invalid)
+                                    : alterConfigs(
                                             resource.resourceType(),
                                             resource.resourceName(),
                                             changes,
-                                            asked.validateOnly()))
+                                            request.validateOnly()))
                             .thenAccept(
-                                    told ->
-                                            result.setErrorCode(told.error.code())
-                                                    .setErrorMessage(told.message)));
+                                    outcome ->
+                                            result.setErrorCode(outcome.error.code())
+                                                    .setErrorMessage(outcome.message)));
         }
-        CompletableFuture.allOf(made.toArray(CompletableFuture[]::new))
-                .thenRun(() -> call.answer(new AlterConfigsResponseData().setResponses(results)));
+        CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
+                .thenRun(() -> call.respond(new AlterConfigsResponseData().setResponses(results)));
     }
 
-    private record Told(Errors error, @Nullable String message) {}
+    private record AlterResult(Errors error, @Nullable String message) {}
 
-    private CompletableFuture<Told> change(
-            byte type, String name, Map<String, @Nullable String> changes, boolean checkOnly) {
+    private CompletableFuture<AlterResult> alterConfigs(
+            byte type, String name, Map<String, @Nullable String> changes, boolean validateOnly) {
         if (name.isEmpty() && !BrokerConfigs.isBroker(type)) {
             return CompletableFuture.completedFuture(
-                    new Told(Errors.INVALID_REQUEST, "The resource has no name"));
+                    new AlterResult(Errors.INVALID_REQUEST, "The resource has no name"));
         }
         if (isTopic(type) && !Topic.isValid(name)) {
             return CompletableFuture.completedFuture(
-                    new Told(Errors.INVALID_TOPIC_EXCEPTION, "The topic name is invalid"));
+                    new AlterResult(Errors.INVALID_TOPIC_EXCEPTION, "The topic name is invalid"));
         }
         if (GroupConfigs.isGroup(type)) {
             // Removing a key that no group can have changes nothing.
             changes.entrySet()
                     .removeIf(
                             one -> one.getValue() == null && GroupSetting.of(one.getKey()) == null);
-            return groups.change(name, changes, checkOnly)
+            return groups.alter(name, changes, validateOnly)
                     .thenApply(
-                            wrong ->
-                                    wrong.isEmpty()
-                                            ? new Told(Errors.NONE, null)
-                                            : new Told(Errors.INVALID_CONFIG, wrong));
+                            problem ->
+                                    problem.isEmpty()
+                                            ? new AlterResult(Errors.NONE, null)
+                                            : new AlterResult(Errors.INVALID_CONFIG, problem));
         }
-        boolean ofNode = type == ConfigResource.Type.BROKER.id();
-        if (ofNode && changes.values().stream().allMatch(Objects::isNull)) {
+        boolean isBroker = type == ConfigResource.Type.BROKER.id();
+        if (isBroker && changes.values().stream().allMatch(Objects::isNull)) {
             // Kafka's tools take back limits that a node never had.
-            return CompletableFuture.completedFuture(new Told(Errors.NONE, null));
+            return CompletableFuture.completedFuture(new AlterResult(Errors.NONE, null));
         }
         if (!isTopic(type)) {
             return CompletableFuture.completedFuture(
-                    new Told(
+                    new AlterResult(
                             Errors.INVALID_REQUEST,
                             "only settings of topics and groups are changed here; those of a node stand in its configuration"));
         }
         TopicChange change = new TopicChange.Configure(name, changes);
-        return (checkOnly ? logs.dryRun(change) : logs.change(change))
+        return (validateOnly ? logs.dryRun(change) : logs.change(change))
                 .thenApply(
                         outcome ->
                                 switch (outcome) {
-                                    case TopicChangeOutcome.Done _ -> new Told(Errors.NONE, null);
+                                    case TopicChangeOutcome.Done _ -> new AlterResult(Errors.NONE, null);
                                     case TopicChangeOutcome.Rejected(var reason, String message) ->
-                                            new Told(TopicCalls.error(reason), message);
+                                            new AlterResult(TopicCalls.error(reason), message);
                                     case TopicChangeOutcome.Unknown(String message) ->
-                                            new Told(Errors.REQUEST_TIMED_OUT, message);
+                                            new AlterResult(Errors.REQUEST_TIMED_OUT, message);
                                 });
     }
 
-    void change(Call call) {
-        IncrementalAlterConfigsRequestData asked =
+    void alterConfigs(KafkaCall call) {
+        IncrementalAlterConfigsRequestData request =
                 call.data(IncrementalAlterConfigsRequestData.class);
         List<IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse> results =
                 new ArrayList<>();
-        List<CompletableFuture<?>> made = new ArrayList<>();
-        for (var resource : asked.resources()) {
+        List<CompletableFuture<?>> pending = new ArrayList<>();
+        for (var resource : request.resources()) {
             var result =
                     new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
                             .setResourceType(resource.resourceType())
@@ -244,47 +244,47 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
             TopicView topic = logs.topics().topic(resource.resourceName());
             Map<String, @Nullable String> changes = new TreeMap<>();
             for (AlterableConfig one : resource.configs()) {
-                changes.put(one.name(), changed(topic, one));
+                changes.put(one.name(), applyOperation(topic, one));
             }
-            Told malformed = malformed(resource.configs());
-            made.add(
-                    (malformed != null
-                                    ? CompletableFuture.completedFuture(malformed)
-                                    : change(
+            AlterResult invalid = validateOperations(resource.configs());
+            pending.add(
+                    (invalid != null
+                                    ? CompletableFuture.completedFuture(invalid)
+                                    : alterConfigs(
                                             resource.resourceType(),
                                             resource.resourceName(),
                                             changes,
-                                            asked.validateOnly()))
+                                            request.validateOnly()))
                             .thenAccept(
-                                    told ->
-                                            result.setErrorCode(told.error.code())
-                                                    .setErrorMessage(told.message)));
+                                    outcome ->
+                                            result.setErrorCode(outcome.error.code())
+                                                    .setErrorMessage(outcome.message)));
         }
-        CompletableFuture.allOf(made.toArray(CompletableFuture[]::new))
+        CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
                 .thenRun(
                         () ->
-                                call.answer(
+                                call.respond(
                                         new IncrementalAlterConfigsResponseData()
                                                 .setResponses(results)));
     }
 
     /// Checks the operations on one resource, apart from their values; `null` if they are valid.
-    private static @Nullable Told malformed(Collection<AlterableConfig> operations) {
+    private static @Nullable AlterResult validateOperations(Collection<AlterableConfig> operations) {
         Set<String> keys = new HashSet<>();
         for (AlterableConfig one : operations) {
             byte operation = one.configOperation();
             if (!keys.add(one.name())) {
-                return new Told(Errors.INVALID_REQUEST, "Duplicate setting: " + one.name());
+                return new AlterResult(Errors.INVALID_REQUEST, "Duplicate setting: " + one.name());
             }
             if (operation < SET || operation > SUBTRACT) {
-                return new Told(Errors.INVALID_REQUEST, "Unknown operation on " + one.name());
+                return new AlterResult(Errors.INVALID_REQUEST, "Unknown operation on " + one.name());
             }
             if (operation != DELETE && one.value() == null) {
-                return new Told(Errors.INVALID_REQUEST, "Null value for " + one.name());
+                return new AlterResult(Errors.INVALID_REQUEST, "Null value for " + one.name());
             }
             TopicSetting setting = TopicSetting.of(one.name());
             if (operation >= APPEND && (setting == null || typeOf(setting) != ConfigType.LIST)) {
-                return new Told(
+                return new AlterResult(
                         Errors.INVALID_CONFIG,
                         "Cannot append to or subtract from %s: it is not a list"
                                 .formatted(one.name()));
@@ -294,7 +294,7 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
     }
 
     /// The value after an operation; `null`: the default.
-    private static @Nullable String changed(@Nullable TopicView topic, AlterableConfig config) {
+    private static @Nullable String applyOperation(@Nullable TopicView topic, AlterableConfig config) {
         TopicSetting setting = TopicSetting.of(config.name());
         String value = config.value();
         byte operation = config.configOperation();

@@ -29,44 +29,44 @@ import java.util.concurrent.atomic.AtomicReference;
 final class FetchSession implements AutoCloseable {
 
     /// The number of a request that opens one.
-    static final int OPENS = 0;
+    static final int INITIAL_EPOCH = 0;
 
     /// What no change of a partition tells: who leads it, and whether its topic is still there. So often all of them are read.
-    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FULL_SCAN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final int id;
-    private final Map<Key, Part> parts = new LinkedHashMap<>();
+    private final Map<Key, CachedPartition> partitions = new LinkedHashMap<>();
 
     /// Those that may have something new, the one that waited longest first.
-    private final Set<Part> due = new LinkedHashSet<>();
+    private final Set<CachedPartition> due = new LinkedHashSet<>();
 
     /// Those that changed since they were read last.
-    private final Queue<Part> changed = new ConcurrentLinkedQueue<>();
+    private final Queue<CachedPartition> changed = new ConcurrentLinkedQueue<>();
 
     /// Those that may have no watch, or one of a topic that is gone.
-    private final Set<Part> unwatched = new LinkedHashSet<>();
+    private final Set<CachedPartition> unwatched = new LinkedHashSet<>();
 
-    private final AtomicReference<@Nullable Runnable> waiting = new AtomicReference<>();
-    private int next = 1;
-    private long lookedAt;
+    private final AtomicReference<@Nullable Runnable> waiter = new AtomicReference<>();
+    private int nextEpoch = 1;
+    private long lastFullScanNanos;
 
     private record Key(Uuid topicId, String topic, int partition) {}
 
     /// A partition that the client reads.
-    static final class Part {
+    static final class CachedPartition {
         private final Key key;
-        private FetchPartition wish;
+        private FetchPartition request;
 
         /// What its client was told last, `null`: nothing.
-        private @Nullable PartitionOffsets told;
+        private @Nullable PartitionOffsets lastSent;
 
-        private final AtomicBoolean noted = new AtomicBoolean();
-        private long watched;
+        private final AtomicBoolean queued = new AtomicBoolean();
+        private long watchedPartition;
         private @Nullable AutoCloseable watch;
 
-        private Part(Key key, FetchPartition wish) {
+        private CachedPartition(Key key, FetchPartition request) {
             this.key = key;
-            this.wish = wish;
+            this.request = request;
         }
 
         Uuid topicId() {
@@ -77,12 +77,12 @@ final class FetchSession implements AutoCloseable {
             return key.topic;
         }
 
-        FetchPartition wish() {
-            return wish;
+        FetchPartition request() {
+            return request;
         }
 
-        boolean isNew(PartitionOffsets position) {
-            PartitionOffsets last = told;
+        boolean hasChanged(PartitionOffsets position) {
+            PartitionOffsets last = lastSent;
             return last == null
                     || last.end() != position.end()
                     || last.stableEnd() != position.stableEnd()
@@ -90,11 +90,11 @@ final class FetchSession implements AutoCloseable {
         }
 
         private void unwatch() {
-            AutoCloseable present = watch;
+            AutoCloseable current = watch;
             watch = null;
-            if (present != null) {
+            if (current != null) {
                 try {
-                    present.close();
+                    current.close();
                 } catch (Exception e) {
                     throw new IllegalStateException("a watch cannot be ended", e);
                 }
@@ -106,7 +106,7 @@ final class FetchSession implements AutoCloseable {
     /// @param nowNanos monotonic
     FetchSession(int id, long nowNanos) {
         this.id = id;
-        this.lookedAt = nowNanos;
+        this.lastFullScanNanos = nowNanos;
     }
 
     int id() {
@@ -114,135 +114,135 @@ final class FetchSession implements AutoCloseable {
     }
 
     /// @return false if it is not the next one
-    boolean takes(int number) {
-        if (number != next) {
+    boolean acceptEpoch(int epoch) {
+        if (epoch != nextEpoch) {
             return false;
         }
-        next = next == Integer.MAX_VALUE ? 1 : next + 1;
+        nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
         return true;
     }
 
-    void change(FetchRequestData asked) {
-        for (FetchTopic topic : asked.topics()) {
+    void update(FetchRequestData data) {
+        for (FetchTopic topic : data.topics()) {
             for (FetchPartition partition : topic.partitions()) {
                 Key key = new Key(topic.topicId(), topic.topic(), partition.partition());
-                Part part = parts.computeIfAbsent(key, its -> new Part(its, partition));
-                part.wish = partition;
-                due.add(part);
-                if (part.watch == null) {
-                    unwatched.add(part);
+                CachedPartition cached = partitions.computeIfAbsent(key, its -> new CachedPartition(its, partition));
+                cached.request = partition;
+                due.add(cached);
+                if (cached.watch == null) {
+                    unwatched.add(cached);
                 }
             }
         }
-        asked.forgottenTopicsData()
+        data.forgottenTopicsData()
                 .forEach(
                         topic ->
                                 topic.partitions()
                                         .forEach(
                                                 partition ->
-                                                        forget(
+                                                        remove(
                                                                 new Key(
                                                                         topic.topicId(),
                                                                         topic.topic(),
                                                                         partition))));
     }
 
-    private void forget(Key key) {
-        Part gone = parts.remove(key);
-        if (gone != null) {
-            due.remove(gone);
-            unwatched.remove(gone);
-            gone.unwatch();
+    private void remove(Key key) {
+        CachedPartition removed = partitions.remove(key);
+        if (removed != null) {
+            due.remove(removed);
+            unwatched.remove(removed);
+            removed.unwatch();
         }
     }
 
-    Collection<Part> parts() {
-        return parts.values();
+    Collection<CachedPartition> parts() {
+        return partitions.values();
     }
 
     /// Those that may have something new, in turn.
     ///
     /// @param version of the request
     /// @param nowNanos monotonic
-    List<Part> due(TopicStore logs, Topics topics, short version, long nowNanos) {
-        if (nowNanos - lookedAt >= LOOK_NANOS) {
-            lookedAt = nowNanos;
-            due.addAll(parts.values());
-            unwatched.addAll(parts.values());
+    List<CachedPartition> duePartitions(TopicStore logs, TopicResolver topics, short version, long nowNanos) {
+        if (nowNanos - lastFullScanNanos >= FULL_SCAN_INTERVAL_NANOS) {
+            lastFullScanNanos = nowNanos;
+            due.addAll(partitions.values());
+            unwatched.addAll(partitions.values());
         }
         // Before they are read: what comes meanwhile is noticed.
-        unwatched.forEach(part -> watch(part, logs, topics, version));
+        unwatched.forEach(cached -> watch(cached, logs, topics, version));
         unwatched.clear();
-        for (Part part = changed.poll(); part != null; part = changed.poll()) {
-            part.noted.set(false);
-            if (parts.get(part.key) == part) {
-                due.add(part);
+        for (CachedPartition cached = changed.poll(); cached != null; cached = changed.poll()) {
+            cached.queued.set(false);
+            if (partitions.get(cached.key) == cached) {
+                due.add(cached);
             }
         }
         return List.copyOf(due);
     }
 
-    private void watch(Part part, TopicStore logs, Topics topics, short version) {
-        TopicView topic = topics.find(version, Fetch.SINCE_IDS, part.topic(), part.topicId());
-        long partition = topic == null ? -1 : topic.partitionId(part.wish.partition());
-        if (part.watch == null || part.watched != partition) {
-            part.unwatch();
-            part.watched = partition;
-            part.watch = logs.watch(List.of(partition), () -> noted(part));
+    private void watch(CachedPartition cached, TopicStore logs, TopicResolver topics, short version) {
+        TopicView topic = topics.find(version, FetchOperation.FIRST_VERSION_WITH_IDS, cached.topic(), cached.topicId());
+        long partition = topic == null ? -1 : topic.partitionId(cached.request.partition());
+        if (cached.watch == null || cached.watchedPartition != partition) {
+            cached.unwatch();
+            cached.watchedPartition = partition;
+            cached.watch = logs.watch(List.of(partition), () -> onPartitionChanged(cached));
         }
     }
 
     /// There is nothing new in it: it is read again when it changes.
-    void isRead(Part part) {
-        due.remove(part);
+    void markCaughtUp(CachedPartition cached) {
+        due.remove(cached);
     }
 
     /// The client hears of it.
     ///
     /// @param position `null`: of an error
     /// @param again whether there may be more than it hears of
-    void told(Part part, @Nullable PartitionOffsets position, boolean again) {
-        part.told = position;
-        if (again) {
+    void onSent(CachedPartition cached, @Nullable PartitionOffsets position, boolean mayHaveMore) {
+        cached.lastSent = position;
+        if (mayHaveMore) {
             // Others have their turn.
-            due.remove(part);
-            due.add(part);
+            due.remove(cached);
+            due.add(cached);
         }
     }
 
     /// Calls `wake` once when something changes that was not [due][#due]; at once if it has. On any thread.
     void await(Runnable wake) {
-        waiting.set(wake);
+        waiter.set(wake);
         if (!changed.isEmpty()) {
             wake();
         }
     }
 
     /// A partition has changed. Any thread.
-    private void noted(Part part) {
-        if (!part.noted.getAndSet(true)) {
-            changed.add(part);
+    private void onPartitionChanged(CachedPartition cached) {
+        if (!cached.queued.getAndSet(true)) {
+            changed.add(cached);
         }
         wake();
     }
 
     private void wake() {
-        Runnable present = waiting.getAndSet(null);
-        if (present != null) {
-            present.run();
+        Runnable current = waiter.getAndSet(null);
+        if (current != null) {
+            current.run();
         }
     }
 
     /// Nobody waits any more.
     void stopWaiting() {
-        waiting.set(null);
+        waiter.set(null);
     }
 
     @Override
     public void close() {
         stopWaiting();
-        parts.values().forEach(Part::unwatch);
-        parts.clear();
+        partitions.values().forEach(CachedPartition::unwatch);
+        partitions.clear();
         due.clear();
         unwatched.clear();
     }

@@ -14,34 +14,34 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /// Who coordinates consumer groups and transactions, and everything that members of groups and tools ask.
-record GroupCalls(ConsumerGroupCoordinator groups, ProducerTransactions transactions, Brokers brokers) {
+record GroupCalls(ConsumerGroupCoordinator groups, ProducerTransactions transactions, BrokerAddresses brokers) {
 
-    private static final int SINCE_SEVERAL = 4;
+    private static final int FIRST_VERSION_WITH_BATCHING = 4;
 
-    void find(Call call) {
-        FindCoordinatorRequestData asked = call.data(FindCoordinatorRequestData.class);
-        boolean ofGroup = asked.keyType() == CoordinatorType.GROUP.id();
-        if (!ofGroup && asked.keyType() != CoordinatorType.TRANSACTION.id()) {
-            call.refuse(Errors.INVALID_REQUEST.exception());
+    void findCoordinator(KafkaCall call) {
+        FindCoordinatorRequestData request = call.data(FindCoordinatorRequestData.class);
+        boolean isGroup = request.keyType() == CoordinatorType.GROUP.id();
+        if (!isGroup && request.keyType() != CoordinatorType.TRANSACTION.id()) {
+            call.reject(Errors.INVALID_REQUEST.exception());
             return;
         }
-        (ofGroup ? groups.ensureTopic() : transactions.ensureTopic())
+        (isGroup ? groups.ensureTopic() : transactions.ensureTopic())
                 .thenAccept(
                         ready -> {
-                            if (call.version() < SINCE_SEVERAL) {
-                                call.answer(one(coordinator(call, asked.key(), ofGroup, ready)));
+                            if (call.version() < FIRST_VERSION_WITH_BATCHING) {
+                                call.respond(toSingleKeyResponse(coordinator(call, request.key(), isGroup, ready)));
                                 return;
                             }
                             List<Coordinator> all = new ArrayList<>();
-                            for (String key : asked.coordinatorKeys()) {
-                                all.add(coordinator(call, key, ofGroup, ready));
+                            for (String key : request.coordinatorKeys()) {
+                                all.add(coordinator(call, key, isGroup, ready));
                             }
-                            call.answer(new FindCoordinatorResponseData().setCoordinators(all));
+                            call.respond(new FindCoordinatorResponseData().setCoordinators(all));
                         });
     }
 
     /// As versions that ask for one have it.
-    private static FindCoordinatorResponseData one(Coordinator found) {
+    private static FindCoordinatorResponseData toSingleKeyResponse(Coordinator found) {
         return new FindCoordinatorResponseData()
                 .setErrorCode(found.errorCode())
                 .setNodeId(found.nodeId())
@@ -49,10 +49,10 @@ record GroupCalls(ConsumerGroupCoordinator groups, ProducerTransactions transact
                 .setPort(found.port());
     }
 
-    private Coordinator coordinator(Call call, String key, boolean ofGroup, boolean ready) {
-        int node = !ready ? -1 : ofGroup ? groups.coordinator(key) : transactions.coordinator(key);
-        Advertised at = node < 0 ? null : brokers.of(node, call);
-        return at == null
+    private Coordinator coordinator(KafkaCall call, String key, boolean isGroup, boolean ready) {
+        int node = !ready ? -1 : isGroup ? groups.coordinator(key) : transactions.coordinator(key);
+        AdvertisedAddress address = node < 0 ? null : brokers.addressOf(node, call);
+        return address == null
                 ? new Coordinator()
                         .setKey(key)
                         .setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code())
@@ -62,23 +62,23 @@ record GroupCalls(ConsumerGroupCoordinator groups, ProducerTransactions transact
                 : new Coordinator()
                         .setKey(key)
                         .setNodeId(node)
-                        .setHost(at.host())
-                        .setPort(at.port());
+                        .setHost(address.host())
+                        .setPort(address.port());
     }
 
     /// Everything else.
-    void ask(Call call) {
+    void forwardToCoordinator(KafkaCall call) {
         groups.handle(call.context(), call.request(), call.version())
                 .whenComplete(
-                        (answer, failed) -> {
-                            if (failed == null) {
-                                call.answer(answer);
+                        (response, failure) -> {
+                            if (failure == null) {
+                                call.respond(response);
                             } else {
-                                call.refuse(
-                                        failed instanceof CompletionException wrapped
+                                call.reject(
+                                        failure instanceof CompletionException wrapped
                                                         && wrapped.getCause() != null
                                                 ? wrapped.getCause()
-                                                : failed);
+                                                : failure);
                             }
                         });
     }

@@ -23,9 +23,9 @@ record GroupConfigs(GroupSettingStore settings) {
         return type == ConfigResource.Type.GROUP.id();
     }
 
-    List<DescribeConfigsResourceResult> described(
-            DescribeConfigsResource resource, DescribeConfigsRequestData asked) {
-        Map<String, String> given = settings.overrides(resource.resourceName());
+    List<DescribeConfigsResourceResult> describe(
+            DescribeConfigsResource resource, DescribeConfigsRequestData request) {
+        Map<String, String> overrides = settings.overrides(resource.resourceName());
         List<String> keys = resource.configurationKeys();
         List<DescribeConfigsResourceResult> all = new ArrayList<>();
         for (GroupSetting setting : GroupSetting.values()) {
@@ -33,17 +33,17 @@ record GroupConfigs(GroupSettingStore settings) {
                 continue;
             }
             ConfigSource source =
-                    given.containsKey(setting.key())
+                    overrides.containsKey(setting.key())
                             ? ConfigSource.GROUP_CONFIG
                             : ConfigSource.DEFAULT_CONFIG;
             all.add(
                     new DescribeConfigsResourceResult()
                             .setName(setting.key())
-                            .setValue(given.getOrDefault(setting.key(), setting.defaultValue()))
+                            .setValue(overrides.getOrDefault(setting.key(), setting.defaultValue()))
                             .setConfigSource(source.id())
                             .setConfigType(typeOf(setting).id())
                             .setDocumentation(
-                                    asked.includeDocumentation() ? setting.description() : null));
+                                    request.includeDocumentation() ? setting.description() : null));
         }
         return all;
     }
@@ -56,11 +56,11 @@ record GroupConfigs(GroupSettingStore settings) {
     }
 
     /// @return empty, or why nothing was changed
-    CompletableFuture<String> change(
-            String group, Map<String, @Nullable String> changes, boolean checkOnly) {
-        String wrong = group.isEmpty() ? "a group has a name" : GroupSetting.validate(changes);
-        return wrong != null || checkOnly
-                ? CompletableFuture.completedFuture(wrong == null ? "" : wrong)
+    CompletableFuture<String> alter(
+            String group, Map<String, @Nullable String> changes, boolean validateOnly) {
+        String problem = group.isEmpty() ? "a group has a name" : GroupSetting.validate(changes);
+        return problem != null || validateOnly
+                ? CompletableFuture.completedFuture(problem == null ? "" : problem)
                 : settings.change(group, changes);
     }
 }

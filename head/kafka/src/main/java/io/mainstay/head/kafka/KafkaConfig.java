@@ -10,16 +10,16 @@ import java.util.List;
 /// @param maxRequestBytes a larger request ends its connection
 /// @param transactionMaxTimeoutMs the longest transaction timeout that a producer may ask for
 record KafkaConfig(
-        String cluster,
-        List<Listener> listeners,
-        boolean createTopics,
-        int partitions,
+        String clusterId,
+        List<KafkaListenerConfig> listeners,
+        boolean autoCreateTopics,
+        int defaultPartitions,
         int maxConnections,
         int maxRequestBytes,
         int transactionMaxTimeoutMs) {
 
     /// The listener on which a request arrived.
-    Listener listenerOf(Call call) {
+    KafkaListenerConfig listenerOf(KafkaCall call) {
         String name = call.context().listenerName();
         return listeners.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
     }

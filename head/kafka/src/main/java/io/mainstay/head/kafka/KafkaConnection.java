@@ -2,7 +2,7 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Principal;
+import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.kafka.RequestMemory.Reservation;
 import io.mainstay.head.tcp.TcpConnection;
 import io.netty.buffer.ByteBuf;
@@ -56,10 +56,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
     /// Requests that are read and not answered; then the client has to wait.
-    private static final int MOST_REQUESTS = 16;
+    private static final int MAX_PENDING_REQUESTS = 16;
 
     /// Bytes of produce requests that are on their way to the log: one more has to wait.
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_IN_FLIGHT_PRODUCE_BYTES = 1 << 20;
 
     /// Over a network the operating system finds the size of a socket's buffer. On one machine it would grow to megabytes, with which a consumer reads a quarter slower.
     private static final int LOOPBACK_SEND_BYTES = 100 << 10;
@@ -75,23 +75,23 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
                     ApiKeys.JOIN_GROUP.id,
                     ApiKeys.SYNC_GROUP.id);
 
-    private final Calls calls;
-    private final Sasl sasl;
-    private final Rights rights;
-    private final Throttle throttle;
+    private final KafkaRequestDispatcher dispatcher;
+    private final SaslHandler sasl;
+    private final KafkaRoleAuthorizer roleAuthorizer;
+    private final QuotaThrottle throttle;
     private final ProduceAdmission admission;
-    private final Listener listener;
+    private final KafkaListenerConfig listener;
     private final ListenerName listenerName;
-    private @Nullable RequestDecoder requests;
+    private @Nullable KafkaRequestDecoder decoder;
 
     /// Requests that were begun, in order.
-    private final ArrayDeque<Exchange> begun = new ArrayDeque<>();
+    private final ArrayDeque<InFlightRequest> inFlight = new ArrayDeque<>();
 
     /// Requests that wait for those.
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
 
-    private @Nullable Caller caller;
-    private int begunBytes;
+    private @Nullable KafkaClientState caller;
+    private int inFlightBytes;
 
     /// No more requests begin.
     private boolean closing;
@@ -103,56 +103,56 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     private boolean disconnected;
 
     /// Guards [#beginNext] against recursion through requests that complete at once.
-    private boolean beginning;
+    private boolean starting;
 
     /// Set when the client's input has ended.
     private @Nullable Future<?> halfClosedTimeout;
 
     /// A request and its answer.
-    private static final class Exchange {
+    private static final class InFlightRequest {
         private final ApiKeys key;
         private final int bytes;
 
         /// A produce request with `acks=0`.
         private final boolean oneWay;
 
-        private boolean answered;
+        private boolean completed;
 
         /// Why a one-way request failed; the connection closes in place of a response.
         private @Nullable Errors failure;
 
-        private @Nullable Object answer;
+        private @Nullable Object response;
 
-        Exchange(ApiKeys key, int bytes, boolean oneWay) {
+        InFlightRequest(ApiKeys key, int bytes, boolean oneWay) {
             this.oneWay = oneWay;
             this.key = key;
             this.bytes = bytes;
         }
     }
 
-    KafkaConnection(Calls calls, Authenticator authenticator, AccessControl access, Listener listener) {
-        this.calls = calls;
+    KafkaConnection(KafkaRequestDispatcher dispatcher, Authenticator authenticator, AccessControl access, KafkaListenerConfig listener) {
+        this.dispatcher = dispatcher;
         this.sasl =
-                new Sasl(
+                new SaslHandler(
                         authenticator,
                         access,
-                        listener.authentication() != Listener.Authentication.NONE);
-        this.rights = new Rights(authenticator);
-        this.throttle = new Throttle(calls.meter());
-        this.admission = new ProduceAdmission(calls.produceMemory());
+                        listener.authentication() != KafkaListenerConfig.Authentication.NONE);
+        this.roleAuthorizer = new KafkaRoleAuthorizer(authenticator);
+        this.throttle = new QuotaThrottle(dispatcher.meter());
+        this.admission = new ProduceAdmission(dispatcher.produceMemory());
         this.listener = listener;
         this.listenerName = new ListenerName(listener.name());
     }
 
     @Override
     public void addHandlers(ChannelPipeline pipeline) {
-        requests =
-                new RequestDecoder(
-                        calls.config().maxRequestBytes(),
-                        calls.requestMemory(),
-                        () -> rights.user(caller()) != null,
-                        () -> goOn(pipeline.context(this)));
-        pipeline.addLast(requests);
+        decoder =
+                new KafkaRequestDecoder(
+                        dispatcher.config().maxRequestBytes(),
+                        dispatcher.requestMemory(),
+                        () -> roleAuthorizer.currentUser(caller()) != null,
+                        () -> resume(pipeline.context(this)));
+        pipeline.addLast(decoder);
         pipeline.addLast(new ChunkedWriteHandler());
         pipeline.addLast(this);
     }
@@ -166,14 +166,14 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     @Override
     public void channelActive(ChannelHandlerContext context) {
         context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-        InetSocketAddress here = (InetSocketAddress) context.channel().localAddress();
-        if (here.getAddress().isLoopbackAddress()) {
+        InetSocketAddress local = (InetSocketAddress) context.channel().localAddress();
+        if (local.getAddress().isLoopbackAddress()) {
             context.channel().config().setOption(ChannelOption.SO_SNDBUF, LOOPBACK_SEND_BYTES);
         }
         caller =
-                new Caller(
-                        here.getAddress().getHostAddress(),
-                        here.getPort(),
+                new KafkaClientState(
+                        local.getAddress().getHostAddress(),
+                        local.getPort(),
                         context.channel().remoteAddress());
         context.fireChannelActive();
     }
@@ -185,16 +185,16 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             return;
         }
         waiting.add((ByteBuf) message);
-        beginNext(context);
-        if (!hasRoom()) {
+        startNext(context);
+        if (!hasCapacity()) {
             context.channel().config().setAutoRead(false);
         }
     }
 
-    private boolean hasRoom() {
-        return waiting.size() + begun.size() < MOST_REQUESTS
-                && !throttle.isOn()
-                && (requests == null || !requests.isPaused());
+    private boolean hasCapacity() {
+        return waiting.size() + inFlight.size() < MAX_PENDING_REQUESTS
+                && !throttle.isThrottled()
+                && (decoder == null || !decoder.isPaused());
     }
 
     @Override
@@ -206,37 +206,37 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             Runnable close = context::close;
             halfClosedTimeout =
                     context.executor().schedule(close, HALF_CLOSED_SECONDS, TimeUnit.SECONDS);
-            beginNext(context);
+            startNext(context);
         }
         context.fireUserEventTriggered(event);
     }
 
-    private void beginNext(ChannelHandlerContext context) {
-        if (beginning) {
+    private void startNext(ChannelHandlerContext context) {
+        if (starting) {
             return;
         }
-        beginning = true;
+        starting = true;
         while (!closing && !waiting.isEmpty() && isAdmitted(context, waiting.getFirst())) {
             ByteBuf frame = waiting.removeFirst();
             Reservation memory = admission.take();
             try {
                 if (!disconnected || !LONG_POLLS.contains(apiKey(frame))) {
-                    begin(context, frame.nioBuffer(), memory);
+                    startRequest(context, frame.nioBuffer(), memory);
                 }
             } catch (IOException | RuntimeException e) {
                 // Kafka's classes throw anything for bytes that are no request.
                 admission.release(memory);
-                broken(context, e);
+                closeOnError(context, e);
             } finally {
-                throttle.worked();
+                throttle.stopTiming();
                 frame.release();
             }
         }
-        beginning = false;
+        starting = false;
         if (closing) {
             discardWaiting();
         }
-        if (halfClosedTimeout != null && !disconnected && waiting.isEmpty() && begun.isEmpty()) {
+        if (halfClosedTimeout != null && !disconnected && waiting.isEmpty() && inFlight.isEmpty()) {
             closeAfterResponses(context);
         }
     }
@@ -247,14 +247,14 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         if (admission.isPending()) {
             return admission.isGranted();
         }
-        boolean ready = disconnected || (!throttle.isOn() && context.channel().isWritable());
-        if (!ready || !mayBegin(frame)) {
+        boolean ready = disconnected || (!throttle.isThrottled() && context.channel().isWritable());
+        if (!ready || !canStart(frame)) {
             return false;
         }
         return apiKey(frame) != ApiKeys.PRODUCE.id
-                || frame.readableBytes() > RequestDecoder.LARGE_BYTES
+                || frame.readableBytes() > KafkaRequestDecoder.LARGE_BYTES
                 || admission.request(
-                        frame.readableBytes(), context.executor(), () -> goOn(context));
+                        frame.readableBytes(), context.executor(), () -> resume(context));
     }
 
     private void discardWaiting() {
@@ -268,87 +268,87 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     }
 
     /// Only produce requests overlap, so the last one begun stands for all of them.
-    private boolean mayBegin(ByteBuf frame) {
-        return begun.isEmpty()
+    private boolean canStart(ByteBuf frame) {
+        return inFlight.isEmpty()
                 || (apiKey(frame) == ApiKeys.PRODUCE.id
-                        && begunBytes + frame.readableBytes() <= MOST_BYTES
-                        && begun.getLast().key == ApiKeys.PRODUCE);
+                        && inFlightBytes + frame.readableBytes() <= MAX_IN_FLIGHT_PRODUCE_BYTES
+                        && inFlight.getLast().key == ApiKeys.PRODUCE);
     }
 
     private static short apiKey(ByteBuf frame) {
         return frame.readableBytes() < Short.BYTES ? -1 : frame.getShort(frame.readerIndex());
     }
 
-    private void begin(
+    private void startRequest(
             ChannelHandlerContext context, ByteBuffer bytes, @Nullable Reservation memory)
             throws IOException {
         int size = bytes.remaining();
-        if (sasl.takesTokens()) {
+        if (sasl.expectsRawToken()) {
             admission.release(memory);
-            sasl.token(context, bytes, caller());
+            sasl.onRawToken(context, bytes, caller());
             return;
         }
         RequestHeader header = RequestHeader.parse(bytes);
         ApiKeys key = header.apiKey();
-        if (!calls.has(key, header.apiVersion())) {
+        if (!dispatcher.supports(key, header.apiVersion())) {
             throw new IOException(
                     "%s version %d is not served".formatted(key.name, header.apiVersion()));
         }
-        RequestContext asked = asked(context, header);
-        throttle.works(asked);
-        AbstractRequest request = asked.parseRequest(bytes).request;
-        Exchange exchange =
-                new Exchange(
+        RequestContext requestContext = requestContext(context, header);
+        throttle.startTiming(requestContext);
+        AbstractRequest request = requestContext.parseRequest(bytes).request;
+        InFlightRequest pending =
+                new InFlightRequest(
                         key,
                         size,
                         request instanceof ProduceRequest produce && produce.acks() == 0);
-        begun.add(exchange);
-        begunBytes += size;
-        Call call =
-                new Call(
-                        asked,
+        inFlight.add(pending);
+        inFlightBytes += size;
+        KafkaCall call =
+                new KafkaCall(
+                        requestContext,
                         request,
-                        asked.apiVersion(),
+                        requestContext.apiVersion(),
                         caller(),
                         context.executor(),
                         message -> {
                             admission.release(memory);
-                            answered(context, asked, exchange, message);
+                            onResponse(context, requestContext, pending, message);
                         });
-        if (sasl.takes(key)) {
-            sasl.call(call);
+        if (sasl.handles(key)) {
+            sasl.handle(call);
             return;
         }
-        Principal user = rights.user(caller());
+        ClientPrincipal user = roleAuthorizer.currentUser(caller());
         if (user == null && key != ApiKeys.API_VERSIONS) {
             throw new IOException("%s of somebody who has not signed in".formatted(key.name));
         }
-        if (user != null && key != ApiKeys.API_VERSIONS && !Rights.may(user, key)) {
-            call.refuse(Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
+        if (user != null && key != ApiKeys.API_VERSIONS && !KafkaRoleAuthorizer.isAllowed(user, key)) {
+            call.reject(Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
             return;
         }
         if (request.data() instanceof FetchRequestData fetch) {
-            throttle.bound(asked, fetch);
+            throttle.capFetchSize(requestContext, fetch);
         }
-        calls.begin(call, user == null ? Principal.ANONYMOUS : user);
+        dispatcher.dispatch(call, user == null ? ClientPrincipal.ANONYMOUS : user);
     }
 
-    private Caller caller() {
-        Caller known = caller;
+    private KafkaClientState caller() {
+        KafkaClientState known = caller;
         if (known == null) {
             throw new IllegalStateException("a request before its connection");
         }
         return known;
     }
 
-    private RequestContext asked(ChannelHandlerContext context, RequestHeader header) {
-        InetSocketAddress there = (InetSocketAddress) caller().remote();
-        Principal known = caller().principal();
+    private RequestContext requestContext(ChannelHandlerContext context, RequestHeader header) {
+        InetSocketAddress remote = (InetSocketAddress) caller().remote();
+        ClientPrincipal known = caller().principal();
         String name = known == null ? "" : known.name();
         return new RequestContext(
                 header,
                 context.channel().id().asShortText(),
-                there.getAddress(),
+                remote.getAddress(),
                 name.isEmpty()
                         ? KafkaPrincipal.ANONYMOUS
                         : new KafkaPrincipal(KafkaPrincipal.USER_TYPE, name),
@@ -359,52 +359,52 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     }
 
     /// Any thread.
-    private void answered(
+    private void onResponse(
             ChannelHandlerContext context,
-            RequestContext asked,
-            Exchange exchange,
+            RequestContext requestContext,
+            InFlightRequest pending,
             @Nullable ApiMessage message) {
         if (context.executor().inEventLoop()) {
-            takeAnswer(context, asked, exchange, message);
+            completeRequest(context, requestContext, pending, message);
         } else {
-            context.executor().execute(() -> takeAnswer(context, asked, exchange, message));
+            context.executor().execute(() -> completeRequest(context, requestContext, pending, message));
         }
     }
 
-    private void takeAnswer(
+    private void completeRequest(
             ChannelHandlerContext context,
-            RequestContext asked,
-            Exchange exchange,
+            RequestContext requestContext,
+            InFlightRequest pending,
             @Nullable ApiMessage message) {
-        if (begun.isEmpty() || (disconnected && LONG_POLLS.contains(exchange.key.id))) {
+        if (inFlight.isEmpty() || (disconnected && LONG_POLLS.contains(pending.key.id))) {
             // The exchange was abandoned.
             return;
         }
-        exchange.answered = true;
-        begunBytes -= exchange.bytes;
-        int waitMs = throttle.count(asked, exchange.bytes, message);
-        if (waitMs > 0 && !disconnected) {
-            throttle.begin(context.executor(), waitMs, () -> goOn(context));
+        pending.completed = true;
+        inFlightBytes -= pending.bytes;
+        int throttleMs = throttle.recordUsage(requestContext, pending.bytes, message);
+        if (throttleMs > 0 && !disconnected) {
+            throttle.throttle(context.executor(), throttleMs, () -> resume(context));
         }
-        if (exchange.oneWay) {
-            exchange.failure = ProduceCall.firstError(message);
-            closing |= exchange.failure != null;
+        if (pending.oneWay) {
+            pending.failure = ProduceCall.firstError(message);
+            closing |= pending.failure != null;
         } else if (message != null && !disconnected) {
             try {
-                exchange.answer =
-                        Responses.write(context.alloc(), asked.header, asked.apiVersion(), message);
+                pending.response =
+                        KafkaResponseEncoder.write(context.alloc(), requestContext.header, requestContext.apiVersion(), message);
             } catch (RuntimeException e) {
-                LOG.error("an answer to {} cannot be written", asked.header, e);
+                LOG.error("an answer to {} cannot be written", requestContext.header, e);
                 closing = true;
                 context.close();
                 return;
             }
         }
         boolean written = false;
-        while (!begun.isEmpty() && begun.getFirst().answered) {
-            Exchange first = begun.removeFirst();
-            if (first.answer != null) {
-                send(context, first.answer);
+        while (!inFlight.isEmpty() && inFlight.getFirst().completed) {
+            InFlightRequest first = inFlight.removeFirst();
+            if (first.response != null) {
+                send(context, first.response);
                 written = true;
             } else if (first.failure != null) {
                 // Only a disconnect makes such a producer refresh its metadata.
@@ -412,35 +412,35 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
                         "Kafka client {} is disconnected: a produce request with acks=0 failed with {}",
                         caller().remote(),
                         first.failure);
-                begun.forEach(later -> ReferenceCountUtil.release(later.answer));
-                begun.clear();
+                inFlight.forEach(later -> ReferenceCountUtil.release(later.response));
+                inFlight.clear();
                 closeAfterResponses(context);
             }
         }
         if (written) {
             context.flush();
         }
-        goOn(context);
+        resume(context);
     }
 
-    private void send(ChannelHandlerContext context, Object answer) {
-        ChannelFuture sent = context.write(answer);
-        if (answer instanceof LargeAnswer large) {
+    private void send(ChannelHandlerContext context, Object response) {
+        ChannelFuture sent = context.write(response);
+        if (response instanceof ChunkedFetchResponse large) {
             // Part of it may be sent, so nothing else must follow.
             sent.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-            calls.answers().left(large.length());
-            sent.addListener(_ -> calls.answers().ended(large.length()));
+            dispatcher.responseMemory().add(large.length());
+            sent.addListener(_ -> dispatcher.responseMemory().release(large.length()));
         }
     }
 
-    private void goOn(ChannelHandlerContext context) {
-        beginNext(context);
-        if (requests != null && waiting.isEmpty() && begun.isEmpty()) {
-            requests.onIdle();
+    private void resume(ChannelHandlerContext context) {
+        startNext(context);
+        if (decoder != null && waiting.isEmpty() && inFlight.isEmpty()) {
+            decoder.onIdle();
         }
         // Netty's epoll transport throws if reading is resumed after the end of the input.
         if (!disconnected && halfClosedTimeout == null) {
-            context.channel().config().setAutoRead(hasRoom());
+            context.channel().config().setAutoRead(hasCapacity());
         }
     }
 
@@ -448,17 +448,17 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (context.channel().isWritable()) {
-            goOn(context);
+            resume(context);
         }
         context.fireChannelWritabilityChanged();
     }
 
-    private void broken(ChannelHandlerContext context, Exception why) {
+    private void closeOnError(ChannelHandlerContext context, Exception cause) {
         closing = true;
         LOG.info(
                 "Kafka client {} is disconnected: {}",
                 context.channel().remoteAddress(),
-                why.getMessage() == null ? why.toString() : why.getMessage());
+                cause.getMessage() == null ? cause.toString() : cause.getMessage());
         context.close();
     }
 
@@ -482,21 +482,21 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         disconnected = true;
-        throttle.end();
+        throttle.cancel();
         if (halfClosedTimeout != null) {
             halfClosedTimeout.cancel(false);
         }
-        for (Exchange exchange : begun) {
-            ReferenceCountUtil.release(exchange.answer);
-            exchange.answer = null;
+        for (InFlightRequest pending : inFlight) {
+            ReferenceCountUtil.release(pending.response);
+            pending.response = null;
         }
-        if (begun.removeIf(exchange -> LONG_POLLS.contains(exchange.key.id))) {
-            begunBytes = 0;
+        if (inFlight.removeIf(pending -> LONG_POLLS.contains(pending.key.id))) {
+            inFlightBytes = 0;
         }
         if (caller != null) {
-            caller.gone();
+            caller.onDisconnected();
         }
-        beginNext(context);
+        startNext(context);
         context.fireChannelInactive();
     }
 }

@@ -7,7 +7,7 @@ import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
@@ -36,7 +36,7 @@ final class KafkaHead implements Head {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaHead.class);
 
     /// Kafka's default for connections on which nothing comes.
-    private static final Duration IDLE = Duration.ofMinutes(10);
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
     private final TcpServer<KafkaConnection> server;
     private final List<Endpoint> endpoints = new ArrayList<>();
@@ -50,11 +50,11 @@ final class KafkaHead implements Head {
     /// @throws IOException with a sentence for people
     static KafkaHead start(HeadContext context, KafkaConfig config) throws IOException {
         TcpServer<KafkaConnection> server =
-                new TcpServer<>("kafka", new TcpLimits(config.maxConnections(), IDLE));
+                new TcpServer<>("kafka", new TcpLimits(config.maxConnections(), IDLE_TIMEOUT));
         KafkaHead head = new KafkaHead(server);
         AccessControl access = context.services().get(AccessControl.class);
-        Calls calls =
-                new Calls(
+        KafkaRequestDispatcher dispatcher =
+                new KafkaRequestDispatcher(
                         config,
                         context.services().get(TopicStore.class),
                         context.services().get(ConsumerGroupCoordinator.class),
@@ -68,9 +68,9 @@ final class KafkaHead implements Head {
                         context.platform());
         boolean started = false;
         try {
-            for (Listener listener : config.listeners()) {
+            for (KafkaListenerConfig listener : config.listeners()) {
                 Authenticator users = authenticator(listener, context, access);
-                head.listen(listener, () -> new KafkaConnection(calls, users, access, listener));
+                head.listen(listener, () -> new KafkaConnection(dispatcher, users, access, listener));
             }
             started = true;
         } finally {
@@ -82,9 +82,9 @@ final class KafkaHead implements Head {
     }
 
     private static Authenticator authenticator(
-            Listener listener, HeadContext context, AccessControl access) {
+            KafkaListenerConfig listener, HeadContext context, AccessControl access) {
         return switch (listener.authentication()) {
-            case AS_THE_NODE -> context.authenticator();
+            case NODE_DEFAULT -> context.authenticator();
             case SASL -> new AccessAuthenticator(access, true);
             case NONE -> {
                 LOG.warn(
@@ -97,9 +97,9 @@ final class KafkaHead implements Head {
         };
     }
 
-    private void listen(Listener listener, Supplier<KafkaConnection> connections)
+    private void listen(KafkaListenerConfig listener, Supplier<KafkaConnection> connections)
             throws IOException {
-        TlsKeys keys = listener.tls();
+        TlsKeyFiles keys = listener.tls();
         TcpPort port =
                 new TcpPort(
                         listener.id(),
@@ -108,9 +108,9 @@ final class KafkaHead implements Head {
                         listener.port(),
                         keys == null ? null : new TcpPort.Tls(keys, null, false));
         try {
-            add(listener.advertised(), server.listen(port, connections));
+            addEndpoint(listener.advertised(), server.listen(port, connections));
         } catch (PortUnavailableException e) {
-            if (listener.authentication() == Listener.Authentication.AS_THE_NODE) {
+            if (listener.authentication() == KafkaListenerConfig.Authentication.NODE_DEFAULT) {
                 throw e;
             }
             // Its message names a key that only the default ports have.
@@ -127,15 +127,15 @@ final class KafkaHead implements Head {
     }
 
     /// Other nodes send clients where this one says that it is reached.
-    private void add(@Nullable Advertised given, Endpoint bound) {
+    private void addEndpoint(@Nullable AdvertisedAddress advertised, Endpoint bound) {
         endpoints.add(
-                given == null
+                advertised == null
                         ? bound
                         : new Endpoint(
                                 bound.id(),
                                 bound.scheme(),
-                                given.host(),
-                                given.port() == 0 ? bound.port() : given.port()));
+                                advertised.host(),
+                                advertised.port() == 0 ? bound.port() : advertised.port()));
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
-import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsKeyFiles;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public final class KafkaHeadFactory implements HeadFactory {
     /// The port over TLS belongs to the other one and goes with it.
     @Override
     public boolean isEnabled(SettingValues values) {
-        return PLAIN.isOn(values) || hasNamedListeners(values);
+        return PLAIN.isEnabled(values) || hasNamedListeners(values);
     }
 
     @Override
@@ -77,17 +77,17 @@ public final class KafkaHeadFactory implements HeadFactory {
 
     @Override
     public List<SettingViolation> check(SettingValues values) {
-        TlsKeys nodeKeys =
+        TlsKeyFiles nodeKeys =
                 values.path("tls.certificate")
-                        .map(file -> new TlsKeys(file, values.path("tls.key").orElse(file)))
+                        .map(file -> new TlsKeyFiles(file, values.path("tls.key").orElse(file)))
                         .orElse(null);
-        return new ListenerSettings(values, values.text("bind"), nodeKeys).objections();
+        return new ListenerSettings(values, values.text("bind"), nodeKeys).problems();
     }
 
     /// A node with named listeners never starts without them.
     @Override
-    public boolean yields(SettingValues values) {
-        return HeadFactory.super.yields(values) && !hasNamedListeners(values);
+    public boolean toleratesPortConflict(SettingValues values) {
+        return HeadFactory.super.toleratesPortConflict(values) && !hasNamedListeners(values);
     }
 
     private static boolean hasNamedListeners(SettingValues values) {

@@ -47,7 +47,7 @@ record ListOffsetsCall(TopicStore logs) {
     private static final int FIRST_VERSION_WITH_EPOCHS = 4;
     private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
-    void list(Call call) {
+    void list(KafkaCall call) {
         ListOffsetsRequestData request = call.data(ListOffsetsRequestData.class);
         Set<TopicPartition> duplicates =
                 ((ListOffsetsRequest) call.request()).duplicatePartitions();
@@ -56,7 +56,7 @@ record ListOffsetsCall(TopicStore logs) {
         for (ListOffsetsTopic topic : request.topics()) {
             ListOffsetsTopicResponse results = new ListOffsetsTopicResponse().setName(topic.name());
             response.topics().add(results);
-            TopicView known = logs.topics().topic(topic.name());
+            TopicView view = logs.topics().topic(topic.name());
             for (ListOffsetsPartition partition : topic.partitions()) {
                 int index = partition.partitionIndex();
                 ListOffsetsPartitionResponse result =
@@ -66,15 +66,15 @@ record ListOffsetsCall(TopicStore logs) {
                     result.setErrorCode(Errors.INVALID_REQUEST.code());
                 } else if (!isSupported(partition.timestamp(), call.version())) {
                     result.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
-                } else if (known == null || !known.hasPartition(index)) {
+                } else if (view == null || !view.hasPartition(index)) {
                     result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
                 } else {
-                    lookups.add(lookUp(call, known, partition, result));
+                    lookups.add(lookUp(call, view, partition, result));
                 }
             }
         }
         CompletableFuture.allOf(lookups.toArray(CompletableFuture[]::new))
-                .thenRun(() -> call.answer(response));
+                .thenRun(() -> call.respond(response));
     }
 
     private static boolean isSupported(long timestamp, short version) {
@@ -83,7 +83,7 @@ record ListOffsetsCall(TopicStore logs) {
     }
 
     private CompletableFuture<?> lookUp(
-            Call call,
+            KafkaCall call,
             TopicView topic,
             ListOffsetsPartition partition,
             ListOffsetsPartitionResponse result) {
@@ -93,7 +93,7 @@ record ListOffsetsCall(TopicStore logs) {
             result.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
             return DONE;
         }
-        Errors error = Topics.epochError(partition.currentLeaderEpoch(), position.leaderEpoch());
+        Errors error = TopicResolver.epochError(partition.currentLeaderEpoch(), position.leaderEpoch());
         if (error != Errors.NONE) {
             result.setErrorCode(error.code());
             return DONE;
@@ -134,7 +134,7 @@ record ListOffsetsCall(TopicStore logs) {
                 : Errors.KAFKA_STORAGE_ERROR;
     }
 
-    private static void set(Call call, TimedOffset found, ListOffsetsPartitionResponse result) {
+    private static void set(KafkaCall call, TimedOffset found, ListOffsetsPartitionResponse result) {
         result.setOffset(found.offset()).setTimestamp(found.timestampMs());
         if (call.version() >= FIRST_VERSION_WITH_EPOCHS) {
             result.setLeaderEpoch(found.leaderEpoch());

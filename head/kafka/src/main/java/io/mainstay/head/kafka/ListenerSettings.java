@@ -8,8 +8,8 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.head.base.HeadPort;
-import io.mainstay.head.base.TlsKeys;
-import io.mainstay.head.kafka.Listener.Authentication;
+import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.kafka.KafkaListenerConfig.Authentication;
 
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +39,9 @@ final class ListenerSettings {
 
     private final SettingValues values;
     private final String bind;
-    private final @Nullable TlsKeys nodeKeys;
-    private final List<SettingViolation> objections = new ArrayList<>();
-    private final List<Listener> listeners = new ArrayList<>();
+    private final @Nullable TlsKeyFiles nodeKeys;
+    private final List<SettingViolation> problems = new ArrayList<>();
+    private final List<KafkaListenerConfig> listeners = new ArrayList<>();
 
     /// By upper-case listener name; entries are removed as listeners use them.
     private final Map<String, String> advertised;
@@ -52,7 +52,7 @@ final class ListenerSettings {
 
     /// @param bind the node's address, for listeners that name none
     /// @param nodeKeys the node's certificate, if it has one
-    ListenerSettings(SettingValues values, String bind, @Nullable TlsKeys nodeKeys) {
+    ListenerSettings(SettingValues values, String bind, @Nullable TlsKeyFiles nodeKeys) {
         this.values = values;
         this.bind = bind;
         this.nodeKeys = nodeKeys;
@@ -96,19 +96,19 @@ final class ListenerSettings {
     }
 
     /// Meaningful only if there are no [#objections].
-    List<Listener> listeners() {
+    List<KafkaListenerConfig> listeners() {
         return List.copyOf(listeners);
     }
 
-    List<SettingViolation> objections() {
-        return List.copyOf(objections);
+    List<SettingViolation> problems() {
+        return List.copyOf(problems);
     }
 
     private Map<String, String> byName(String key, String separator) {
         Map<String, String> found = new LinkedHashMap<>();
         for (String entry : values.list(key)) {
-            int at = entry.indexOf(separator);
-            if (at < 0 || !NAME.matcher(entry.substring(0, at)).matches()) {
+            int index = entry.indexOf(separator);
+            if (index < 0 || !NAME.matcher(entry.substring(0, index)).matches()) {
                 reject(
                         key,
                         "has '%s', allowed: a listener's name, '%s' and a value",
@@ -116,8 +116,8 @@ final class ListenerSettings {
                         separator);
                 continue;
             }
-            String name = entry.substring(0, at).toUpperCase(Locale.ROOT);
-            if (found.put(name, entry.substring(at + separator.length())) != null) {
+            String name = entry.substring(0, index).toUpperCase(Locale.ROOT);
+            if (found.put(name, entry.substring(index + separator.length())) != null) {
                 reject(key, "names %s twice", name);
             }
         }
@@ -125,24 +125,24 @@ final class ListenerSettings {
     }
 
     /// The port over TLS is served only together with the plain one.
-    private void addDefault(HeadPort port, @Nullable TlsKeys tls) {
-        Advertised address = advertised(port.id().toUpperCase(Locale.ROOT));
-        String forBoth = values.text(ADVERTISED_HOST);
-        if (!forBoth.isEmpty() && Advertised.parse(forBoth) == null && !port.tlsOnly()) {
+    private void addDefault(HeadPort port, @Nullable TlsKeyFiles tls) {
+        AdvertisedAddress address = advertised(port.id().toUpperCase(Locale.ROOT));
+        String defaultHost = values.text(ADVERTISED_HOST);
+        if (!defaultHost.isEmpty() && AdvertisedAddress.parse(defaultHost) == null && !port.tlsOnly()) {
             reject(
                     ADVERTISED_HOST,
                     "is '%s', allowed: host, or host:port with a port from 1 to 65535",
-                    forBoth);
+                    defaultHost);
         }
-        if (PLAIN.isOn(values) && (!port.tlsOnly() || (tls != null && port.isOn(values)))) {
+        if (PLAIN.isEnabled(values) && (!port.tlsOnly() || (tls != null && port.isEnabled(values)))) {
             listeners.add(
-                    new Listener(
+                    new KafkaListenerConfig(
                             port.id(),
                             bind,
                             port.port(values),
-                            address == null ? Advertised.parse(forBoth) : address,
+                            address == null ? AdvertisedAddress.parse(defaultHost) : address,
                             tls,
-                            Authentication.AS_THE_NODE));
+                            Authentication.NODE_DEFAULT));
         }
     }
 
@@ -151,14 +151,14 @@ final class ListenerSettings {
             reject(LISTENERS, "names %s, which is a default port; choose another name", name);
             return;
         }
-        Advertised told = advertised(name);
+        AdvertisedAddress advertisedAddress = advertised(name);
         SecurityProtocol protocol = protocol(name);
         boolean encrypted =
                 protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
-        TlsKeys tls = encrypted ? tls(name) : null;
+        TlsKeyFiles tls = encrypted ? tls(name) : null;
         int colon = address.lastIndexOf(':');
         String digits = address.substring(colon + 1);
-        Advertised host = Advertised.parse(colon > 0 ? address.substring(0, colon) : "");
+        AdvertisedAddress host = AdvertisedAddress.parse(colon > 0 ? address.substring(0, colon) : "");
         if (colon < 0
                 || !PORT.matcher(digits).matches()
                 || Integer.parseInt(digits) > MAX_PORT
@@ -172,16 +172,16 @@ final class ListenerSettings {
         }
         boolean anonymous =
                 protocol == SecurityProtocol.PLAINTEXT || protocol == SecurityProtocol.SSL;
-        Listener listener =
-                new Listener(
+        KafkaListenerConfig listener =
+                new KafkaListenerConfig(
                         "kafka." + name.toLowerCase(Locale.ROOT),
                         host == null ? bind : host.host(),
                         Integer.parseInt(digits),
-                        told,
+                        advertisedAddress,
                         tls,
                         anonymous ? Authentication.NONE : Authentication.SASL);
         listeners.stream()
-                .filter(other -> conflict(listener, other))
+                .filter(other -> conflicts(listener, other))
                 .forEach(
                         other ->
                                 reject(
@@ -193,20 +193,20 @@ final class ListenerSettings {
         listeners.add(listener);
     }
 
-    private static boolean conflict(Listener one, Listener other) {
+    private static boolean conflicts(KafkaListenerConfig one, KafkaListenerConfig other) {
         return one.port() != 0
                 && one.port() == other.port()
-                && (one.host().equals(other.host()) || isAny(one.host()) || isAny(other.host()));
+                && (one.host().equals(other.host()) || isWildcard(one.host()) || isWildcard(other.host()));
     }
 
-    private static boolean isAny(String host) {
+    private static boolean isWildcard(String host) {
         return host.equals("0.0.0.0") || host.matches("[0:]*:[0:]*");
     }
 
-    private @Nullable Advertised advertised(String name) {
+    private @Nullable AdvertisedAddress advertised(String name) {
         String text = advertised.remove(name);
-        Advertised parsed = text == null ? null : Advertised.parse(text);
-        if (text != null && (parsed == null || isAny(parsed.host()))) {
+        AdvertisedAddress parsed = text == null ? null : AdvertisedAddress.parse(text);
+        if (text != null && (parsed == null || isWildcard(parsed.host()))) {
             reject(
                     ADVERTISED,
                     "has '%s://%s', allowed: a host that clients can reach, with or without a port",
@@ -227,11 +227,11 @@ final class ListenerSettings {
         return SecurityProtocol.SASL_PLAINTEXT;
     }
 
-    private @Nullable TlsKeys tls(String name) {
+    private @Nullable TlsKeyFiles tls(String name) {
         String certificate = certificates.remove(name);
         String key = keys.remove(name);
         if (certificate != null && key != null) {
-            return new TlsKeys(Path.of(certificate), Path.of(key));
+            return new TlsKeyFiles(Path.of(certificate), Path.of(key));
         }
         if (certificate != null || key != null) {
             reject(CERTIFICATES, "and %s must both name %s, or neither", KEYS, name);
@@ -244,11 +244,11 @@ final class ListenerSettings {
         return nodeKeys;
     }
 
-    private void rejectUnused(String key, Map<String, String> left, String what) {
-        left.keySet().forEach(name -> reject(key, "names %s, which is %s", name, what));
+    private void rejectUnused(String key, Map<String, String> unused, String description) {
+        unused.keySet().forEach(name -> reject(key, "names %s, which is %s", name, description));
     }
 
     private void reject(String key, String message, Object... arguments) {
-        objections.add(new SettingViolation(key, key + " " + message.formatted(arguments)));
+        problems.add(new SettingViolation(key, key + " " + message.formatted(arguments)));
     }
 }

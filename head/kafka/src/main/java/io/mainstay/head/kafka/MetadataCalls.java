@@ -41,7 +41,7 @@ import java.util.function.Supplier;
 record MetadataCalls(
         KafkaConfig config,
         TopicStore logs,
-        Brokers brokers,
+        BrokerAddresses brokers,
         Map<String, Supplier<CompletableFuture<Boolean>>> internalTopics) {
 
     private static final int FIRST_VERSION_WITH_IDS = 12;
@@ -49,7 +49,7 @@ record MetadataCalls(
     /// Kafka's default of `max.request.partition.size.limit`.
     private static final int MAX_PARTITIONS_PER_PAGE = 2_000;
 
-    void metadata(Call call, Permissions permissions) {
+    void metadata(KafkaCall call, KafkaPermissions permissions) {
         MetadataRequestData request = call.data(MetadataRequestData.class);
         if (((MetadataRequest) call.request()).isAllTopics()) {
             respond(
@@ -83,7 +83,7 @@ record MetadataCalls(
         }
         boolean create =
                 request.allowAutoTopicCreation()
-                        && config.createTopics()
+                        && config.autoCreateTopics()
                         && permissions.allows(ApiKeys.CREATE_TOPICS);
         List<CompletableFuture<MetadataResponseTopic>> found =
                 names.stream().map(name -> byName(name, create, permissions)).toList();
@@ -96,11 +96,11 @@ record MetadataCalls(
                                         found.stream().map(CompletableFuture::join).toList()));
     }
 
-    private static boolean isVisible(String topic, Permissions permissions) {
+    private static boolean isVisible(String topic, KafkaPermissions permissions) {
         return permissions.allows(KafkaAcl.DESCRIBE, KafkaAcl.TOPIC, topic);
     }
 
-    private MetadataResponseTopic byId(Uuid id, Permissions permissions) {
+    private MetadataResponseTopic byId(Uuid id, KafkaPermissions permissions) {
         TopicView topic =
                 logs.topics()
                         .topic(new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits()));
@@ -112,48 +112,48 @@ record MetadataCalls(
     }
 
     private CompletableFuture<MetadataResponseTopic> byName(
-            String name, boolean create, Permissions permissions) {
+            String name, boolean create, KafkaPermissions permissions) {
         MetadataResponseTopic found = lookUp(name, permissions);
         if (!create || found.errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
             return CompletableFuture.completedFuture(found);
         }
         if (!permissions.allows(KafkaAcl.CREATE, KafkaAcl.TOPIC, name)) {
             return CompletableFuture.completedFuture(
-                    failed(name, Errors.TOPIC_AUTHORIZATION_FAILED));
+                    errorTopic(name, Errors.TOPIC_AUTHORIZATION_FAILED));
         }
         Supplier<CompletableFuture<Boolean>> internal = internalTopics.get(name);
         CompletableFuture<?> created =
                 internal == null
-                        ? logs.change(new TopicChange.Create(name, config.partitions(), Map.of()))
+                        ? logs.change(new TopicChange.Create(name, config.defaultPartitions(), Map.of()))
                         : internal.get();
         return created.thenApply(
                 _ -> {
                     TopicView topic = logs.topics().topic(name);
                     return topic == null
-                            ? failed(name, Errors.LEADER_NOT_AVAILABLE)
+                            ? errorTopic(name, Errors.LEADER_NOT_AVAILABLE)
                             : describe(topic);
                 });
     }
 
-    private MetadataResponseTopic lookUp(String name, Permissions permissions) {
+    private MetadataResponseTopic lookUp(String name, KafkaPermissions permissions) {
         if (!isVisible(name, permissions)) {
-            return failed(name, Errors.TOPIC_AUTHORIZATION_FAILED);
+            return errorTopic(name, Errors.TOPIC_AUTHORIZATION_FAILED);
         }
         TopicView topic = logs.topics().topic(name);
         if (topic != null) {
             return describe(topic);
         }
-        return failed(
+        return errorTopic(
                 name,
                 Topic.isValid(name)
                         ? Errors.UNKNOWN_TOPIC_OR_PARTITION
                         : Errors.INVALID_TOPIC_EXCEPTION);
     }
 
-    private static MetadataResponseTopic failed(String name, Errors error) {
+    private static MetadataResponseTopic errorTopic(String name, Errors error) {
         return new MetadataResponseTopic()
                 .setName(name)
-                .setIsInternal(Topics.isInternal(name))
+                .setIsInternal(TopicResolver.isInternal(name))
                 .setErrorCode(error.code());
     }
 
@@ -164,8 +164,8 @@ record MetadataCalls(
         }
         return new MetadataResponseTopic()
                 .setName(topic.name())
-                .setTopicId(Topics.id(topic))
-                .setIsInternal(Topics.isInternal(topic.name()))
+                .setTopicId(TopicResolver.id(topic))
+                .setIsInternal(TopicResolver.isInternal(topic.name()))
                 .setPartitions(partitions);
     }
 
@@ -183,31 +183,31 @@ record MetadataCalls(
                                         .toList());
         TopicStore.Leadership leader = logs.leadership(topic, index);
         // A new partition may not be open on its leader yet.
-        boolean served =
+        boolean available =
                 leader != null
                         && (leader.node() == logs.nodeId()
                                 ? logs.leaderOffsets(topic, index) != null
                                 : replication.isReachable(leader.node()));
-        return leader != null && served
+        return leader != null && available
                 ? partition.setLeaderId(leader.node()).setLeaderEpoch(leader.epoch())
                 : partition.setLeaderId(-1).setErrorCode(Errors.LEADER_NOT_AVAILABLE.code());
     }
 
-    private void respond(Call call, Permissions permissions, List<MetadataResponseTopic> topics) {
+    private void respond(KafkaCall call, KafkaPermissions permissions, List<MetadataResponseTopic> topics) {
         MetadataRequestData request = call.data(MetadataRequestData.class);
-        SortedMap<Integer, Advertised> all = brokers.all(call);
+        SortedMap<Integer, AdvertisedAddress> all = brokers.all(call);
         MetadataResponseData response =
                 new MetadataResponseData()
-                        .setClusterId(config.cluster())
+                        .setClusterId(config.clusterId())
                         .setControllerId(all.firstKey());
         all.forEach(
-                (node, at) ->
+                (node, address) ->
                         response.brokers()
                                 .add(
                                         new MetadataResponseBroker()
                                                 .setNodeId(node)
-                                                .setHost(at.host())
-                                                .setPort(at.port())));
+                                                .setHost(address.host())
+                                                .setPort(address.port())));
         if (request.includeClusterAuthorizedOperations()) {
             response.setClusterAuthorizedOperations(permissions.clusterOperations());
         }
@@ -220,11 +220,11 @@ record MetadataCalls(
             }
             response.topics().add(topic);
         }
-        call.answer(response);
+        call.respond(response);
     }
 
     /// Describes topics in the order of their names, a page at a time.
-    void topicPartitions(Call call, Permissions permissions) {
+    void describeTopicPartitions(KafkaCall call, KafkaPermissions permissions) {
         DescribeTopicPartitionsRequestData request =
                 call.data(DescribeTopicPartitionsRequestData.class);
         DescribeTopicPartitionsRequestData.Cursor cursor = request.cursor();
@@ -249,11 +249,11 @@ record MetadataCalls(
                 break;
             }
         }
-        call.answer(response);
+        call.respond(response);
     }
 
     private SortedSet<String> namesFromCursor(
-            DescribeTopicPartitionsRequestData request, Permissions permissions) {
+            DescribeTopicPartitionsRequestData request, KafkaPermissions permissions) {
         SortedSet<String> names = new TreeSet<>();
         request.topics().forEach(topic -> names.add(topic.name()));
         DescribeTopicPartitionsRequestData.Cursor cursor = request.cursor();
@@ -276,7 +276,7 @@ record MetadataCalls(
     }
 
     private static DescribeTopicPartitionsResponseTopic page(
-            MetadataResponseTopic topic, int from, int to, Permissions permissions) {
+            MetadataResponseTopic topic, int from, int to, KafkaPermissions permissions) {
         DescribeTopicPartitionsResponseTopic page =
                 new DescribeTopicPartitionsResponseTopic()
                         .setName(topic.name())

@@ -23,79 +23,79 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Handles OffsetForLeaderEpoch and DeleteRecords.
-record OffsetCalls(TopicStore logs, Topics topics) {
+record OffsetCalls(TopicStore logs, TopicResolver topics) {
 
-    void epochEnds(Call call) {
-        OffsetForLeaderEpochRequestData asked = call.data(OffsetForLeaderEpochRequestData.class);
-        OffsetForLeaderEpochResponseData answer = new OffsetForLeaderEpochResponseData();
-        for (var topic : asked.topics()) {
-            OffsetForLeaderTopicResult its =
+    void offsetForLeaderEpoch(KafkaCall call) {
+        OffsetForLeaderEpochRequestData request = call.data(OffsetForLeaderEpochRequestData.class);
+        OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
+        for (var topic : request.topics()) {
+            OffsetForLeaderTopicResult topicResult =
                     new OffsetForLeaderTopicResult().setTopic(topic.topic());
-            answer.topics().add(its);
-            TopicView known = logs.topics().topic(topic.topic());
+            response.topics().add(topicResult);
+            TopicView view = logs.topics().topic(topic.topic());
             for (var partition : topic.partitions()) {
                 EpochEndOffset end = new EpochEndOffset().setPartition(partition.partition());
-                its.partitions().add(end);
+                topicResult.partitions().add(end);
                 PartitionOffsets position =
-                        known == null ? null : logs.leaderOffsets(known, partition.partition());
+                        view == null ? null : logs.leaderOffsets(view, partition.partition());
                 EpochEnd found =
-                        known == null
+                        view == null
                                 ? null
                                 : logs.endOfEpoch(
-                                        known, partition.partition(), partition.leaderEpoch());
+                                        view, partition.partition(), partition.leaderEpoch());
                 if (position == null || found == null) {
                     end.setErrorCode(
-                            (known == null || !known.hasPartition(partition.partition())
+                            (view == null || !view.hasPartition(partition.partition())
                                             ? Errors.UNKNOWN_TOPIC_OR_PARTITION
                                             : Errors.NOT_LEADER_OR_FOLLOWER)
                                     .code());
                     continue;
                 }
                 Errors error =
-                        Topics.epochError(partition.currentLeaderEpoch(), position.leaderEpoch());
+                        TopicResolver.epochError(partition.currentLeaderEpoch(), position.leaderEpoch());
                 end.setErrorCode(error.code());
                 if (error == Errors.NONE) {
                     end.setLeaderEpoch(found.epoch()).setEndOffset(found.endOffset());
                 }
             }
         }
-        call.answer(answer);
+        call.respond(response);
     }
 
-    void deleteRecords(Call call) {
-        DeleteRecordsRequestData asked = call.data(DeleteRecordsRequestData.class);
-        DeleteRecordsResponseData answer = new DeleteRecordsResponseData();
-        List<CompletableFuture<?>> gone = new ArrayList<>();
-        for (var topic : asked.topics()) {
-            DeleteRecordsTopicResult its = new DeleteRecordsTopicResult().setName(topic.name());
-            answer.topics().add(its);
-            TopicView known = logs.topics().topic(topic.name());
+    void deleteRecords(KafkaCall call) {
+        DeleteRecordsRequestData request = call.data(DeleteRecordsRequestData.class);
+        DeleteRecordsResponseData response = new DeleteRecordsResponseData();
+        List<CompletableFuture<?>> deletions = new ArrayList<>();
+        for (var topic : request.topics()) {
+            DeleteRecordsTopicResult topicResult = new DeleteRecordsTopicResult().setName(topic.name());
+            response.topics().add(topicResult);
+            TopicView view = logs.topics().topic(topic.name());
             for (var partition : topic.partitions()) {
                 DeleteRecordsPartitionResult result =
                         new DeleteRecordsPartitionResult()
                                 .setPartitionIndex(partition.partitionIndex())
                                 .setLowWatermark(-1);
-                its.partitions().add(result);
+                topicResult.partitions().add(result);
                 Errors error =
                         deletionError(
                                 topic.name(),
-                                known,
+                                view,
                                 partition.partitionIndex(),
                                 partition.offset());
-                if (known == null || error != Errors.NONE) {
+                if (view == null || error != Errors.NONE) {
                     result.setErrorCode(error.code());
                 } else {
-                    gone.add(deleteBefore(known, partition.offset(), result));
+                    deletions.add(deleteBefore(view, partition.offset(), result));
                 }
             }
         }
-        CompletableFuture.allOf(gone.toArray(CompletableFuture[]::new))
-                .thenRun(() -> call.answer(answer));
+        CompletableFuture.allOf(deletions.toArray(CompletableFuture[]::new))
+                .thenRun(() -> call.respond(response));
     }
 
     private Errors deletionError(
             String name, @Nullable TopicView topic, int partition, long offset) {
-        if (Topics.isInternal(name)) {
+        if (TopicResolver.isInternal(name)) {
             return Errors.INVALID_TOPIC_EXCEPTION;
         }
         if (topic == null || !topic.hasPartition(partition)) {

@@ -29,12 +29,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Records come in. Whatever a producer asks for, it is answered when they are on the disk of a majority; with `acks=0` the connection sends no response, and closes if there is an error.
-record ProduceCall(TopicStore logs, Topics topics) {
+record ProduceCall(TopicStore logs, TopicResolver topics) {
 
-    private static final int SINCE_IDS = 13;
-    private static final int SINCE_ABORTABLE = 11;
-    private static final int SINCE_IMPLICIT_ADD = 12;
-    private static final int SINCE_ZSTD = 7;
+    private static final int FIRST_VERSION_WITH_IDS = 13;
+    private static final int FIRST_VERSION_WITH_ABORTABLE = 11;
+    private static final int FIRST_VERSION_WITH_IMPLICIT_ADD = 12;
+    private static final int FIRST_VERSION_WITH_ZSTD = 7;
 
     /// Invalid records that one response lists.
     private static final int MAX_RECORD_ERRORS = 16_384;
@@ -50,61 +50,61 @@ record ProduceCall(TopicStore logs, Topics topics) {
                     AppendOutcome.Reason.UNKNOWN_PRODUCER,
                     AppendOutcome.Reason.CONCURRENT_TRANSACTION);
 
-    void produce(Call call) {
-        ProduceRequestData asked = call.data(ProduceRequestData.class);
-        if (asked.transactionalId() == null && hasTransactionalBatch(asked)) {
+    void produce(KafkaCall call) {
+        ProduceRequestData request = call.data(ProduceRequestData.class);
+        if (request.transactionalId() == null && hasTransactionalBatch(request)) {
             // Without the id, the ACLs of transactional ids could not be checked.
-            call.refuse(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception());
+            call.reject(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception());
             return;
         }
-        if (asked.acks() < -1 || asked.acks() > 1) {
-            call.refuse(Errors.INVALID_REQUIRED_ACKS.exception());
+        if (request.acks() < -1 || request.acks() > 1) {
+            call.reject(Errors.INVALID_REQUIRED_ACKS.exception());
             return;
         }
         TransactionalWrite transaction =
-                asked.transactionalId() == null
+                request.transactionalId() == null
                         ? null
                         : new TransactionalWrite(
-                                asked.transactionalId(), call.version() >= SINCE_IMPLICIT_ADD);
-        ProduceResponseData answer = new ProduceResponseData();
+                                request.transactionalId(), call.version() >= FIRST_VERSION_WITH_IMPLICIT_ADD);
+        ProduceResponseData produceResponse = new ProduceResponseData();
         // One more than there are partitions, until all are on their way.
-        AtomicInteger open = new AtomicInteger(1);
+        AtomicInteger pending = new AtomicInteger(1);
         AtomicInteger listedErrors = new AtomicInteger();
-        for (TopicProduceData topic : asked.topicData()) {
-            TopicProduceResponse its =
+        for (TopicProduceData topic : request.topicData()) {
+            TopicProduceResponse topicResponse =
                     new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
-            answer.responses().add(its);
-            TopicView known = topics.find(call.version(), SINCE_IDS, topic.name(), topic.topicId());
+            produceResponse.responses().add(topicResponse);
+            TopicView view = topics.find(call.version(), FIRST_VERSION_WITH_IDS, topic.name(), topic.topicId());
             for (PartitionProduceData partition : topic.partitionData()) {
                 PartitionProduceResponse response =
                         new PartitionProduceResponse()
                                 .setIndex(partition.index())
                                 .setBaseOffset(-1);
-                its.partitionResponses().add(response);
-                if (known == null) {
-                    response.setErrorCode(Topics.missing(call.version(), SINCE_IDS).code());
+                topicResponse.partitionResponses().add(response);
+                if (view == null) {
+                    response.setErrorCode(TopicResolver.notFoundError(call.version(), FIRST_VERSION_WITH_IDS).code());
                     continue;
                 }
-                Errors error = requestError(known, partition, call.version());
+                Errors error = requestError(view, partition, call.version());
                 if (error != Errors.NONE) {
                     response.setErrorCode(error.code());
                     continue;
                 }
-                open.incrementAndGet();
+                pending.incrementAndGet();
                 logs.append(
-                        known,
+                        view,
                         partition.index(),
                         batch(partition),
                         transaction,
-                        asked.acks() == -1,
+                        request.acks() == -1,
                         outcome -> {
-                            tell(outcome, call.version(), response);
-                            addDetails(outcome, known, response, listedErrors);
-                            end(call, answer, open);
+                            applyOutcome(outcome, call.version(), response);
+                            addDetails(outcome, view, response, listedErrors);
+                            countDown(call, produceResponse, pending);
                         });
             }
         }
-        end(call, answer, open);
+        countDown(call, produceResponse, pending);
     }
 
     private static boolean hasTransactionalBatch(ProduceRequestData request) {
@@ -131,10 +131,10 @@ record ProduceCall(TopicStore logs, Topics topics) {
                     ? Errors.CORRUPT_MESSAGE
                     : Errors.INVALID_RECORD;
         }
-        if (version < SINCE_ZSTD && batch.zstd()) {
+        if (version < FIRST_VERSION_WITH_ZSTD && batch.zstd()) {
             return Errors.UNSUPPORTED_COMPRESSION_TYPE;
         }
-        return Topics.isInternal(topic.name()) ? Errors.INVALID_TOPIC_EXCEPTION : Errors.NONE;
+        return TopicResolver.isInternal(topic.name()) ? Errors.INVALID_TOPIC_EXCEPTION : Errors.NONE;
     }
 
     /// Adds the append time of a stored batch, or the invalid records of a rejected one.
@@ -150,12 +150,12 @@ record ProduceCall(TopicStore logs, Topics topics) {
                 response.setLogAppendTimeMs(
                         logs.batchTimestamp(topic, response.index(), response.baseOffset()));
             }
-        } else if (outcome instanceof Rejected refused
-                && !WITHOUT_START_OFFSET.contains(refused.reason())) {
+        } else if (outcome instanceof Rejected rejected
+                && !WITHOUT_START_OFFSET.contains(rejected.reason())) {
             PartitionOffsets position = logs.leaderOffsets(topic, response.index());
             response.setLogStartOffset(position == null ? -1 : position.start());
-            if (listedErrors.getAndAdd(refused.records().size()) < MAX_RECORD_ERRORS) {
-                for (AppendOutcome.RecordError error : refused.records()) {
+            if (listedErrors.getAndAdd(rejected.records().size()) < MAX_RECORD_ERRORS) {
+                for (AppendOutcome.RecordError error : rejected.records()) {
                     response.recordErrors()
                             .add(
                                     new BatchIndexAndErrorMessage()
@@ -189,13 +189,13 @@ record ProduceCall(TopicStore logs, Topics topics) {
         return null;
     }
 
-    private static void end(Call call, ProduceResponseData answer, AtomicInteger open) {
-        if (open.decrementAndGet() == 0) {
-            call.answer(answer);
+    private static void countDown(KafkaCall call, ProduceResponseData produceResponse, AtomicInteger pending) {
+        if (pending.decrementAndGet() == 0) {
+            call.respond(produceResponse);
         }
     }
 
-    private static void tell(
+    private static void applyOutcome(
             AppendOutcome outcome, short version, PartitionProduceResponse response) {
         switch (outcome) {
             case Stored(long base, long start) ->
@@ -203,14 +203,14 @@ record ProduceCall(TopicStore logs, Topics topics) {
             case Duplicate(long base, long start) ->
                     response.setBaseOffset(base).setLogStartOffset(start);
             case Rejected(AppendOutcome.Reason reason, String message, var _) ->
-                    refused(error(reason, version), message, response);
+                    setError(error(reason, version), message, response);
             case Unknown(String message) ->
                     // The producer sends it again; if it numbers its records, they stay unique.
-                    refused(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND, message, response);
+                    setError(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND, message, response);
         }
     }
 
-    private static void refused(
+    private static void setError(
             Errors error, @Nullable String message, PartitionProduceResponse response) {
         response.setErrorCode(error.code()).setErrorMessage(message);
     }
@@ -226,13 +226,13 @@ record ProduceCall(TopicStore logs, Topics topics) {
             case SEQUENCE_GAP -> Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
             case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
             case NO_TRANSACTION ->
-                    version >= SINCE_ABORTABLE
+                    version >= FIRST_VERSION_WITH_ABORTABLE
                             ? Errors.TRANSACTION_ABORTABLE
                             : Errors.INVALID_TXN_STATE;
             case OUTSIDE_TRANSACTION -> Errors.INVALID_TXN_STATE;
             case UNKNOWN_PRODUCER -> Errors.INVALID_PRODUCER_ID_MAPPING;
             case CONCURRENT_TRANSACTION ->
-                    version >= SINCE_IMPLICIT_ADD
+                    version >= FIRST_VERSION_WITH_IMPLICIT_ADD
                             ? Errors.CONCURRENT_TRANSACTIONS
                             : Errors.NOT_ENOUGH_REPLICAS;
             case BUSY, NOT_FIRST_BATCH -> Errors.NOT_ENOUGH_REPLICAS;

@@ -29,25 +29,25 @@ import java.util.Set;
 record QuotaCalls(QuotaStore quotas) {
 
     private static final Logger AUDIT = LoggerFactory.getLogger("audit");
-    private static final int MOST_CHARACTERS = 1_024;
+    private static final int MAX_CHARACTERS = 1_024;
 
-    void alter(Call call) {
-        AlterClientQuotasRequestData asked = call.data(AlterClientQuotasRequestData.class);
-        List<AlterClientQuotasResponseData.EntryData> answers = new ArrayList<>();
+    void alter(KafkaCall call) {
+        AlterClientQuotasRequestData request = call.data(AlterClientQuotasRequestData.class);
+        List<AlterClientQuotasResponseData.EntryData> entries = new ArrayList<>();
         List<Change> changes = new ArrayList<>();
-        for (AlterClientQuotasRequestData.EntryData entry : asked.entries()) {
-            AlterClientQuotasResponseData.EntryData its = named(entry);
-            answers.add(its);
+        for (AlterClientQuotasRequestData.EntryData entry : request.entries()) {
+            AlterClientQuotasResponseData.EntryData result = responseEntryFor(entry);
+            entries.add(result);
             try {
                 changes.addAll(changes(entry));
-            } catch (InvalidRequestException wrong) {
-                its.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(wrong.getMessage());
+            } catch (InvalidRequestException invalid) {
+                result.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(invalid.getMessage());
             }
         }
-        AlterClientQuotasResponseData answer =
-                new AlterClientQuotasResponseData().setEntries(answers);
-        if (asked.validateOnly() || changes.isEmpty()) {
-            call.answer(answer);
+        AlterClientQuotasResponseData response =
+                new AlterClientQuotasResponseData().setEntries(entries);
+        if (request.validateOnly() || changes.isEmpty()) {
+            call.respond(response);
             return;
         }
         quotas.change(changes)
@@ -59,11 +59,11 @@ record QuotaCalls(QuotaStore quotas) {
                                     call.context().principal().getName(),
                                     problem.isEmpty() ? "done" : "not done");
                             if (!problem.isEmpty()) {
-                                answers.stream()
+                                entries.stream()
                                         .filter(each -> each.errorCode() == Errors.NONE.code())
                                         .forEach(each -> fail(each, problem));
                             }
-                            call.answer(answer);
+                            call.respond(response);
                         });
     }
 
@@ -71,7 +71,7 @@ record QuotaCalls(QuotaStore quotas) {
         entry.setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()).setErrorMessage(problem);
     }
 
-    private static AlterClientQuotasResponseData.EntryData named(
+    private static AlterClientQuotasResponseData.EntryData responseEntryFor(
             AlterClientQuotasRequestData.EntryData entry) {
         return new AlterClientQuotasResponseData.EntryData()
                 .setEntity(
@@ -89,13 +89,13 @@ record QuotaCalls(QuotaStore quotas) {
         String client = null;
         for (AlterClientQuotasRequestData.EntityData part : entry.entity()) {
             String name = part.entityName();
-            if (name != null && (name.isEmpty() || name.length() > MOST_CHARACTERS)) {
+            if (name != null && (name.isEmpty() || name.length() > MAX_CHARACTERS)) {
                 throw new InvalidRequestException("a name has 1 to 1024 characters");
             }
-            String known = name == null ? QuotaEntity.DEFAULT : name;
+            String ownerName = name == null ? QuotaEntity.DEFAULT : name;
             switch (part.entityType()) {
-                case ClientQuotaEntity.USER -> user = known;
-                case ClientQuotaEntity.CLIENT_ID -> client = known;
+                case ClientQuotaEntity.USER -> user = ownerName;
+                case ClientQuotaEntity.CLIENT_ID -> client = ownerName;
                 default ->
                         throw new InvalidRequestException(
                                 "quotas are for 'user', 'client-id' or both, not for '%s'"
@@ -111,42 +111,42 @@ record QuotaCalls(QuotaStore quotas) {
         QuotaEntity owner = new QuotaEntity(user, client);
         // Removing a quota that cannot exist changes nothing.
         return entry.ops().stream()
-                .filter(wish -> !wish.remove() || QuotaKind.of(wish.key()) != null)
-                .map(wish -> change(owner, wish))
+                .filter(op -> !op.remove() || QuotaKind.of(op.key()) != null)
+                .map(op -> change(owner, op))
                 .toList();
     }
 
-    private static Change change(QuotaEntity owner, OpData wish) {
-        QuotaKind kind = QuotaKind.of(wish.key());
+    private static Change change(QuotaEntity owner, OpData op) {
+        QuotaKind kind = QuotaKind.of(op.key());
         if (kind == null) {
             throw new InvalidRequestException(
                     "there is no quota '%s', but producer_byte_rate, consumer_byte_rate and request_percentage"
-                            .formatted(wish.key()));
+                            .formatted(op.key()));
         }
-        if (wish.remove()) {
+        if (op.remove()) {
             return new Change(owner, kind, null);
         }
-        if (!(wish.value() > 0) || Double.isInfinite(wish.value())) {
+        if (!(op.value() > 0) || Double.isInfinite(op.value())) {
             throw new InvalidRequestException(
-                    "%s is above 0, not %s".formatted(wish.key(), wish.value()));
+                    "%s is above 0, not %s".formatted(op.key(), op.value()));
         }
-        return new Change(owner, kind, wish.value());
+        return new Change(owner, kind, op.value());
     }
 
-    void describe(Call call) {
-        DescribeClientQuotasRequestData asked = call.data(DescribeClientQuotasRequestData.class);
-        validate(asked.components());
+    void describe(KafkaCall call) {
+        DescribeClientQuotasRequestData request = call.data(DescribeClientQuotasRequestData.class);
+        validate(request.components());
         List<DescribeClientQuotasResponseData.EntryData> found = new ArrayList<>();
         quotas.current()
                 .all()
                 .forEach(
-                        (owner, its) -> {
-                            if (fits(owner, asked)) {
+                        (owner, result) -> {
+                            if (matches(owner, request)) {
                                 found.add(
                                         new DescribeClientQuotasResponseData.EntryData()
-                                                .setEntity(parts(owner))
+                                                .setEntity(entityOf(owner))
                                                 .setValues(
-                                                        its.entrySet().stream()
+                                                        result.entrySet().stream()
                                                                 .map(
                                                                         each ->
                                                                                 value(
@@ -157,7 +157,7 @@ record QuotaCalls(QuotaStore quotas) {
                                                                 .toList()));
                             }
                         });
-        call.answer(new DescribeClientQuotasResponseData().setEntries(found));
+        call.respond(new DescribeClientQuotasResponseData().setEntries(found));
     }
 
     private static void validate(List<ComponentData> filter) {
@@ -191,7 +191,7 @@ record QuotaCalls(QuotaStore quotas) {
         return new DescribeClientQuotasResponseData.ValueData().setKey(kind.key()).setValue(value);
     }
 
-    private static List<DescribeClientQuotasResponseData.EntityData> parts(QuotaEntity owner) {
+    private static List<DescribeClientQuotasResponseData.EntityData> entityOf(QuotaEntity owner) {
         List<DescribeClientQuotasResponseData.EntityData> parts = new ArrayList<>();
         add(parts, ClientQuotaEntity.USER, owner.user());
         add(parts, ClientQuotaEntity.CLIENT_ID, owner.client());
@@ -210,15 +210,15 @@ record QuotaCalls(QuotaStore quotas) {
         }
     }
 
-    private static boolean fits(QuotaEntity owner, DescribeClientQuotasRequestData asked) {
+    private static boolean matches(QuotaEntity owner, DescribeClientQuotasRequestData request) {
         int parts = (owner.user() == null ? 0 : 1) + (owner.client() == null ? 0 : 1);
-        return asked.components().stream().allMatch(each -> fits(owner, each))
-                && (!asked.strict() || parts == asked.components().size());
+        return request.components().stream().allMatch(each -> matches(owner, each))
+                && (!request.strict() || parts == request.components().size());
     }
 
-    private static boolean fits(QuotaEntity owner, ComponentData wanted) {
+    private static boolean matches(QuotaEntity owner, ComponentData component) {
         String name =
-                switch (wanted.entityType()) {
+                switch (component.entityType()) {
                     case ClientQuotaEntity.USER -> owner.user();
                     case ClientQuotaEntity.CLIENT_ID -> owner.client();
                     default -> null;
@@ -226,9 +226,9 @@ record QuotaCalls(QuotaStore quotas) {
         if (name == null) {
             return false;
         }
-        return switch (wanted.matchType()) {
+        return switch (component.matchType()) {
             case DescribeClientQuotasRequest.MATCH_TYPE_EXACT ->
-                    !name.equals(QuotaEntity.DEFAULT) && name.equals(wanted.match());
+                    !name.equals(QuotaEntity.DEFAULT) && name.equals(component.match());
             case DescribeClientQuotasRequest.MATCH_TYPE_DEFAULT -> name.equals(QuotaEntity.DEFAULT);
             default -> true;
         };

@@ -16,50 +16,50 @@ final class QuotaMeter {
 
     static final int BURST_SECONDS = 10;
 
-    private static final double NANOS = 1e9;
+    private static final double NANOS_PER_SECOND = 1e9;
 
     /// Clients choose their ids: what is counted beyond so many is counted together.
-    private static final int MOST_COUNTERS = 20_000;
+    private static final int MAX_BUCKETS = 20_000;
 
     private final QuotaStore store;
     private final Clock clock;
-    private final Map<Counted, Counter> counters = new ConcurrentHashMap<>();
-    private final AtomicLong swept;
+    private final Map<BucketKey, TokenBucket> buckets = new ConcurrentHashMap<>();
+    private final AtomicLong lastEvictionNanos;
 
-    private record Counted(QuotaKind kind, QuotaEntity who) {}
+    private record BucketKey(QuotaKind kind, QuotaEntity owner) {}
 
     /// What is left of a quota. It fills by its rate up to the burst; below 0 clients have to wait.
-    private static final class Counter {
-        private double left;
+    private static final class TokenBucket {
+        private double tokens;
         private double rate;
-        private long atNanos;
+        private long updatedAtNanos;
 
-        Counter(double rate, long now) {
-            this.left = rate * BURST_SECONDS;
+        TokenBucket(double rate, long now) {
+            this.tokens = rate * BURST_SECONDS;
             this.rate = rate;
-            this.atNanos = now;
+            this.updatedAtNanos = now;
         }
 
-        synchronized double take(double amount, double rateNow, long now, double mostDebt) {
-            rate = rateNow;
-            left = Math.max(left(now) - amount, -mostDebt);
-            atNanos = now;
-            return left;
+        synchronized double consume(double amount, double currentRate, long now, double maxDebt) {
+            rate = currentRate;
+            tokens = Math.max(tokensAt(now) - amount, -maxDebt);
+            updatedAtNanos = now;
+            return tokens;
         }
 
         synchronized boolean isFull(long now) {
-            return left(now) >= rate * BURST_SECONDS;
+            return tokensAt(now) >= rate * BURST_SECONDS;
         }
 
-        private double left(long now) {
-            return Math.min(rate * BURST_SECONDS, left + rate * (now - atNanos) / NANOS);
+        private double tokensAt(long now) {
+            return Math.min(rate * BURST_SECONDS, tokens + rate * (now - updatedAtNanos) / NANOS_PER_SECOND);
         }
     }
 
     QuotaMeter(QuotaStore store, Clock clock) {
         this.store = store;
         this.clock = clock;
-        this.swept = new AtomicLong(clock.nanoTime());
+        this.lastEvictionNanos = new AtomicLong(clock.nanoTime());
     }
 
     QuotaSet quotas() {
@@ -74,36 +74,36 @@ final class QuotaMeter {
     ///
     /// @param amount bytes, or percent of an event loop for a second
     /// @return milliseconds that its owner has to wait until there is something left again; 0: there is
-    int take(QuotaKind kind, EffectiveQuota share, double amount) {
+    int consume(QuotaKind kind, EffectiveQuota share, double amount) {
         long now = clock.nanoTime();
         // Kafka has nobody wait longer than a second for time.
-        double mostDebt = kind == QuotaKind.TIME ? share.rate() : Double.MAX_VALUE;
-        double left = counter(kind, share, now).take(amount, share.rate(), now, mostDebt);
-        return left >= 0
+        double maxDebt = kind == QuotaKind.TIME ? share.rate() : Double.MAX_VALUE;
+        double tokens = bucketFor(kind, share, now).consume(amount, share.rate(), now, maxDebt);
+        return tokens >= 0
                 ? 0
-                : (int) Math.min(Integer.MAX_VALUE, Math.ceil(-left * 1_000 / share.rate()));
+                : (int) Math.min(Integer.MAX_VALUE, Math.ceil(-tokens * 1_000 / share.rate()));
     }
 
-    private Counter counter(QuotaKind kind, EffectiveQuota share, long now) {
-        Counted counted = new Counted(kind, share.sharedBy());
-        Counter known = counters.get(counted);
-        if (known != null) {
-            return known;
+    private TokenBucket bucketFor(QuotaKind kind, EffectiveQuota share, long now) {
+        BucketKey bucketKey = new BucketKey(kind, share.sharedBy());
+        TokenBucket existing = buckets.get(bucketKey);
+        if (existing != null) {
+            return existing;
         }
-        if (counters.size() >= MOST_COUNTERS) {
-            sweep(now);
-            if (counters.size() >= MOST_COUNTERS) {
-                counted = new Counted(kind, new QuotaEntity(null, null));
+        if (buckets.size() >= MAX_BUCKETS) {
+            evictFullBuckets(now);
+            if (buckets.size() >= MAX_BUCKETS) {
+                bucketKey = new BucketKey(kind, new QuotaEntity(null, null));
             }
         }
-        return counters.computeIfAbsent(counted, key -> new Counter(share.rate(), now));
+        return buckets.computeIfAbsent(bucketKey, key -> new TokenBucket(share.rate(), now));
     }
 
     /// Forgets those that a new counter would be equal to, once a second at most.
-    private void sweep(long now) {
-        long last = swept.get();
-        if (now - last > NANOS && swept.compareAndSet(last, now)) {
-            counters.values().removeIf(counter -> counter.isFull(now));
+    private void evictFullBuckets(long now) {
+        long last = lastEvictionNanos.get();
+        if (now - last > NANOS_PER_SECOND && lastEvictionNanos.compareAndSet(last, now)) {
+            buckets.values().removeIf(bucket -> bucket.isFull(now));
         }
     }
 }

@@ -34,29 +34,29 @@ import java.util.stream.Stream;
 /// Secrets for SCRAM by Kafka's admin client and `kafka-configs.sh`, of users who are there.
 record ScramCalls(AccessControl access) {
 
-    private static final String NOBODY = "there is no such user; 'mainstay user add' makes one";
-    private static final String REPEATED = "The request names the user more than once";
+    private static final String UNKNOWN_USER = "there is no such user; 'mainstay user add' makes one";
+    private static final String DUPLICATE_USER = "The request names the user more than once";
 
-    void describe(Call call) {
-        List<UserName> asked = call.data(DescribeUserScramCredentialsRequestData.class).users();
-        DescribeUserScramCredentialsResponseData answer =
+    void describe(KafkaCall call) {
+        List<UserName> request = call.data(DescribeUserScramCredentialsRequestData.class).users();
+        DescribeUserScramCredentialsResponseData response =
                 new DescribeUserScramCredentialsResponseData();
         List<String> names =
-                asked == null || asked.isEmpty()
+                request == null || request.isEmpty()
                         ? access.users().stream()
                                 .map(UserInfo::name)
                                 .filter(name -> !access.scramSecrets(name).isEmpty())
                                 .toList()
-                        : asked.stream().map(UserName::name).toList();
-        Set<String> repeated = repeated(names.stream());
+                        : request.stream().map(UserName::name).toList();
+        Set<String> duplicates = duplicates(names.stream());
         for (String name : new LinkedHashSet<>(names)) {
-            if (repeated.contains(name)) {
-                answer.results()
+            if (duplicates.contains(name)) {
+                response.results()
                         .add(
                                 new DescribeUserScramCredentialsResult()
                                         .setUser(name)
                                         .setErrorCode(Errors.DUPLICATE_RESOURCE.code())
-                                        .setErrorMessage(REPEATED));
+                                        .setErrorMessage(DUPLICATE_USER));
                 continue;
             }
             List<ScramSecret> secrets = access.scramSecrets(name);
@@ -75,57 +75,57 @@ record ScramCalls(AccessControl access) {
                 result.setErrorCode(Errors.RESOURCE_NOT_FOUND.code())
                         .setErrorMessage("there is no user with SCRAM of that name");
             }
-            answer.results().add(result);
+            response.results().add(result);
         }
-        call.answer(answer);
+        call.respond(response);
     }
 
-    void alter(Call call) {
-        AlterUserScramCredentialsRequestData asked =
+    void alter(KafkaCall call) {
+        AlterUserScramCredentialsRequestData request =
                 call.data(AlterUserScramCredentialsRequestData.class);
-        AlterUserScramCredentialsResponseData answer = new AlterUserScramCredentialsResponseData();
-        Set<String> repeated =
-                repeated(
+        AlterUserScramCredentialsResponseData response = new AlterUserScramCredentialsResponseData();
+        Set<String> duplicates =
+                duplicates(
                         Stream.concat(
-                                asked.deletions().stream().map(ScramCredentialDeletion::name),
-                                asked.upsertions().stream().map(ScramCredentialUpsertion::name)));
+                                request.deletions().stream().map(ScramCredentialDeletion::name),
+                                request.upsertions().stream().map(ScramCredentialUpsertion::name)));
         // One after the other, since all of them add to the response.
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-        for (String name : repeated) {
-            all = all.thenCompose(_ -> told(answer, name, Errors.DUPLICATE_RESOURCE, REPEATED));
+        for (String name : duplicates) {
+            all = all.thenCompose(_ -> addResult(response, name, Errors.DUPLICATE_RESOURCE, DUPLICATE_USER));
         }
-        for (ScramCredentialDeletion gone : asked.deletions()) {
-            if (!repeated.contains(gone.name())) {
-                all = all.thenCompose(_ -> delete(answer, gone));
+        for (ScramCredentialDeletion deletion : request.deletions()) {
+            if (!duplicates.contains(deletion.name())) {
+                all = all.thenCompose(_ -> delete(response, deletion));
             }
         }
-        for (ScramCredentialUpsertion wish : asked.upsertions()) {
-            if (!repeated.contains(wish.name())) {
-                all = all.thenCompose(_ -> put(answer, wish));
+        for (ScramCredentialUpsertion upsertion : request.upsertions()) {
+            if (!duplicates.contains(upsertion.name())) {
+                all = all.thenCompose(_ -> put(response, upsertion));
             }
         }
-        all.thenRun(() -> call.answer(answer));
+        all.thenRun(() -> call.respond(response));
     }
 
-    private static Set<String> repeated(Stream<String> names) {
+    private static Set<String> duplicates(Stream<String> names) {
         Set<String> seen = new HashSet<>();
         return names.filter(name -> !seen.add(name)).collect(Collectors.toSet());
     }
 
     private CompletableFuture<Void> delete(
-            AlterUserScramCredentialsResponseData answer, ScramCredentialDeletion deletion) {
+            AlterUserScramCredentialsResponseData response, ScramCredentialDeletion deletion) {
         ScramMechanism mechanism = mechanism(deletion.mechanism());
         if (mechanism != null
                 && access.scramSecrets(deletion.name()).stream()
                         .noneMatch(
                                 secret -> secret.mechanism().equals(mechanism.mechanismName()))) {
-            return told(
-                    answer,
+            return addResult(
+                    response,
                     deletion.name(),
                     Errors.RESOURCE_NOT_FOUND,
                     "The user has no such credential");
         }
-        return put(answer, deletion.name(), mechanism, null);
+        return put(response, deletion.name(), mechanism, null);
     }
 
     private static @Nullable ScramMechanism mechanism(byte type) {
@@ -138,53 +138,53 @@ record ScramCalls(AccessControl access) {
     }
 
     private CompletableFuture<Void> put(
-            AlterUserScramCredentialsResponseData answer, ScramCredentialUpsertion wish) {
-        ScramMechanism mechanism = mechanism(wish.mechanism());
-        if (wish.name().isEmpty()) {
-            return told(answer, "", Errors.UNACCEPTABLE_CREDENTIAL, "The user name is empty");
+            AlterUserScramCredentialsResponseData response, ScramCredentialUpsertion upsertion) {
+        ScramMechanism mechanism = mechanism(upsertion.mechanism());
+        if (upsertion.name().isEmpty()) {
+            return addResult(response, "", Errors.UNACCEPTABLE_CREDENTIAL, "The user name is empty");
         }
         if (mechanism == null) {
-            return put(answer, wish.name(), null, null);
+            return put(response, upsertion.name(), null, null);
         }
-        if (wish.iterations() < mechanism.minIterations()
-                || wish.iterations() > mechanism.maxIterations()) {
-            return told(
-                    answer,
-                    wish.name(),
+        if (upsertion.iterations() < mechanism.minIterations()
+                || upsertion.iterations() > mechanism.maxIterations()) {
+            return addResult(
+                    response,
+                    upsertion.name(),
                     Errors.UNACCEPTABLE_CREDENTIAL,
                     "SCRAM-SHA-256 and SCRAM-SHA-512 are known, with 4096 to 16384 iterations");
         }
         try {
-            ScramCredential made =
+            ScramCredential credential =
                     new ScramFormatter(mechanism)
                             .generateCredential(
-                                    wish.salt(), wish.saltedPassword(), wish.iterations());
+                                    upsertion.salt(), upsertion.saltedPassword(), upsertion.iterations());
             return put(
-                    answer,
-                    wish.name(),
+                    response,
+                    upsertion.name(),
                     mechanism,
                     new ScramSecret(
                             mechanism.mechanismName(),
-                            made.iterations(),
-                            made.salt(),
-                            made.storedKey(),
-                            made.serverKey()));
+                            credential.iterations(),
+                            credential.salt(),
+                            credential.storedKey(),
+                            credential.serverKey()));
         } catch (GeneralSecurityException e) {
-            return told(
-                    answer,
-                    wish.name(),
+            return addResult(
+                    response,
+                    upsertion.name(),
                     Errors.UNACCEPTABLE_CREDENTIAL,
                     String.valueOf(e.getMessage()));
         }
     }
 
     private CompletableFuture<Void> put(
-            AlterUserScramCredentialsResponseData answer,
+            AlterUserScramCredentialsResponseData response,
             String name,
             @Nullable ScramMechanism mechanism,
             @Nullable ScramSecret secret) {
         if (mechanism == null) {
-            return told(answer, name, Errors.UNSUPPORTED_SASL_MECHANISM, "no such mechanism");
+            return addResult(response, name, Errors.UNSUPPORTED_SASL_MECHANISM, "no such mechanism");
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         access.putScram(
@@ -193,12 +193,12 @@ record ScramCalls(AccessControl access) {
                 secret,
                 outcome -> {
                     switch (outcome) {
-                        case AccessOutcome.Done _ -> told(answer, name, Errors.NONE, null);
+                        case AccessOutcome.Done _ -> addResult(response, name, Errors.NONE, null);
                         case AccessOutcome.NotFound _ ->
-                                told(answer, name, Errors.RESOURCE_NOT_FOUND, NOBODY);
+                                addResult(response, name, Errors.RESOURCE_NOT_FOUND, UNKNOWN_USER);
                         default ->
-                                told(
-                                        answer,
+                                addResult(
+                                        response,
                                         name,
                                         Errors.COORDINATOR_NOT_AVAILABLE,
                                         "users cannot be changed now; try again");
@@ -208,18 +208,18 @@ record ScramCalls(AccessControl access) {
         return done;
     }
 
-    private static CompletableFuture<Void> told(
-            AlterUserScramCredentialsResponseData answer,
+    private static CompletableFuture<Void> addResult(
+            AlterUserScramCredentialsResponseData response,
             String name,
             Errors error,
             @Nullable String message) {
-        List<AlterUserScramCredentialsResult> results = new ArrayList<>(answer.results());
+        List<AlterUserScramCredentialsResult> results = new ArrayList<>(response.results());
         results.add(
                 new AlterUserScramCredentialsResult()
                         .setUser(name)
                         .setErrorCode(error.code())
                         .setErrorMessage(message));
-        answer.setResults(results);
+        response.setResults(results);
         return CompletableFuture.completedFuture(null);
     }
 }

@@ -24,20 +24,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Members of share groups take records and settle them.
-record ShareCalls(TopicStore logs, Topics topics, ShareGroupDelivery shares, AnswersUnderWay underWay) {
+record ShareCalls(TopicStore logs, TopicResolver topics, ShareGroupDelivery shares, ResponseMemory responseMemory) {
 
     /// Topics have ids in all versions.
-    private static final int SINCE_IDS = 0;
+    private static final int FIRST_VERSION_WITH_IDS = 0;
 
     private static final int MAX_MEMBER_ID_LENGTH = 36;
 
-    void fetch(Call call, Permissions permissions) {
-        ShareFetchRequestData asked = call.data(ShareFetchRequestData.class);
-        ShareSession.Key key = key(asked.groupId(), asked.memberId());
-        int number = asked.shareSessionEpoch();
+    void fetch(KafkaCall call, KafkaPermissions permissions) {
+        ShareFetchRequestData request = call.data(ShareFetchRequestData.class);
+        ShareSession.Key key = key(request.groupId(), request.memberId());
+        int epoch = request.shareSessionEpoch();
         ShareSession session;
-        if (number == ShareSession.OPENS) {
-            if (asked.topics().stream()
+        if (epoch == ShareSession.INITIAL_EPOCH) {
+            if (request.topics().stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .anyMatch(partition -> !partition.acknowledgementBatches().isEmpty())) {
                 throw new InvalidRequestException(
@@ -45,18 +45,18 @@ record ShareCalls(TopicStore logs, Topics topics, ShareGroupDelivery shares, Ans
             }
             session = new ShareSession();
             if (call.caller().shareSessions().put(key, session) == null) {
-                call.caller().atEnd(() -> shares.release(key.group(), key.member()));
+                call.caller().addCloseListener(() -> shares.release(key.group(), key.member()));
             }
         } else {
-            ShareSession known = continued(call, key, number);
-            if (known == null) {
+            ShareSession existing = continueSession(call, key, epoch);
+            if (existing == null) {
                 return;
             }
-            session = known;
+            session = existing;
         }
-        session.change(asked);
-        new ShareFetch(this, call, permissions, asked, key, session)
-                .begin(number == ShareSession.CLOSES);
+        session.update(request);
+        new ShareFetchOperation(this, call, permissions, request, key, session)
+                .start(epoch == ShareSession.FINAL_EPOCH);
     }
 
     private static ShareSession.Key key(@Nullable String group, @Nullable String member) {
@@ -71,101 +71,101 @@ record ShareCalls(TopicStore logs, Topics topics, ShareGroupDelivery shares, Ans
     }
 
     /// `null`: there is none with that number, and the client was told so.
-    private @Nullable ShareSession continued(Call call, ShareSession.Key key, int number) {
-        ShareSession known = call.caller().shareSessions().get(key);
-        if (known == null) {
-            call.refuse(Errors.SHARE_SESSION_NOT_FOUND.exception());
+    private @Nullable ShareSession continueSession(KafkaCall call, ShareSession.Key key, int epoch) {
+        ShareSession existing = call.caller().shareSessions().get(key);
+        if (existing == null) {
+            call.reject(Errors.SHARE_SESSION_NOT_FOUND.exception());
             return null;
         }
-        if (number == ShareSession.CLOSES) {
+        if (epoch == ShareSession.FINAL_EPOCH) {
             call.caller().shareSessions().remove(key);
-        } else if (!known.takes(number)) {
-            call.refuse(Errors.INVALID_SHARE_SESSION_EPOCH.exception());
+        } else if (!existing.acceptEpoch(epoch)) {
+            call.reject(Errors.INVALID_SHARE_SESSION_EPOCH.exception());
             return null;
         }
-        return known;
+        return existing;
     }
 
-    void acknowledge(Call call) {
-        ShareAcknowledgeRequestData asked = call.data(ShareAcknowledgeRequestData.class);
-        ShareSession.Key key = key(asked.groupId(), asked.memberId());
-        if (asked.shareSessionEpoch() == ShareSession.OPENS) {
+    void acknowledge(KafkaCall call) {
+        ShareAcknowledgeRequestData request = call.data(ShareAcknowledgeRequestData.class);
+        ShareSession.Key key = key(request.groupId(), request.memberId());
+        if (request.shareSessionEpoch() == ShareSession.INITIAL_EPOCH) {
             throw new InvalidShareSessionEpochException("Only ShareFetch opens a share session");
         }
-        if (continued(call, key, asked.shareSessionEpoch()) == null) {
+        if (continueSession(call, key, request.shareSessionEpoch()) == null) {
             return;
         }
-        ShareAcknowledgeResponseData answer =
+        ShareAcknowledgeResponseData response =
                 new ShareAcknowledgeResponseData()
                         .setAcquisitionLockTimeoutMs(shares.lockMs(key.group()));
         List<CompletableFuture<?>> all = new ArrayList<>();
-        for (AcknowledgeTopic topic : asked.topics()) {
-            ShareAcknowledgeTopicResponse its =
+        for (AcknowledgeTopic topic : request.topics()) {
+            ShareAcknowledgeTopicResponse topicResponse =
                     new ShareAcknowledgeTopicResponse().setTopicId(topic.topicId());
-            answer.responses().add(its);
+            response.responses().add(topicResponse);
             for (AcknowledgePartition partition : topic.partitions()) {
                 ShareAcknowledgeResponseData.PartitionData data =
                         new ShareAcknowledgeResponseData.PartitionData()
                                 .setPartitionIndex(partition.partitionIndex());
                 data.currentLeader().setLeaderId(-1).setLeaderEpoch(-1);
-                its.partitions().add(data);
-                List<AckBatch> verdicts = new ArrayList<>();
+                topicResponse.partitions().add(data);
+                List<AckBatch> acknowledgements = new ArrayList<>();
                 partition
                         .acknowledgementBatches()
                         .forEach(
                                 each ->
-                                        verdicts.add(
-                                                verdicts(
+                                        acknowledgements.add(
+                                                toAcknowledgements(
                                                         each.firstOffset(),
                                                         each.lastOffset(),
                                                         each.acknowledgeTypes())));
                 all.add(
-                        settle(key, topic.topicId(), partition.partitionIndex(), verdicts)
+                        acknowledgePartition(key, topic.topicId(), partition.partitionIndex(), acknowledgements)
                                 .thenAccept(error -> data.setErrorCode(error.code())));
             }
         }
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
                 .thenRun(
                         () -> {
-                            if (asked.shareSessionEpoch() == ShareSession.CLOSES) {
+                            if (request.shareSessionEpoch() == ShareSession.FINAL_EPOCH) {
                                 shares.release(key.group(), key.member());
                             }
-                            call.answer(answer);
+                            call.respond(response);
                         });
     }
 
     /// With no verdict for a type that does not exist, which is refused later as too few.
-    static AckBatch verdicts(long first, long last, List<Byte> types) {
+    static AckBatch toAcknowledgements(long first, long last, List<Byte> types) {
         List<AckType> each = new ArrayList<>();
         for (byte type : types) {
-            AckType verdict = AckType.of(type);
-            if (verdict != null) {
-                each.add(verdict);
+            AckType acknowledgement = AckType.of(type);
+            if (acknowledgement != null) {
+                each.add(acknowledgement);
             }
         }
         return new AckBatch(first, last, each.size() == types.size() ? each : List.of());
     }
 
-    CompletableFuture<Errors> settle(
-            ShareSession.Key key, Uuid topic, int partition, List<AckBatch> verdicts) {
-        TopicView known = topic(topic);
-        if (known == null) {
+    CompletableFuture<Errors> acknowledgePartition(
+            ShareSession.Key key, Uuid topic, int partition, List<AckBatch> acknowledgements) {
+        TopicView existing = topic(topic);
+        if (existing == null) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_ID);
         }
-        if (!isWellFormed(verdicts)) {
+        if (!isWellFormed(acknowledgements)) {
             return CompletableFuture.completedFuture(Errors.INVALID_REQUEST);
         }
-        if (!known.hasPartition(partition)) {
+        if (!existing.hasPartition(partition)) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
-        return shares.acknowledge(key.group(), known, partition, key.member(), verdicts)
+        return shares.acknowledge(key.group(), existing, partition, key.member(), acknowledgements)
                 .thenApply(ShareCalls::error);
     }
 
     /// Whether the ranges ascend, and each has one acknowledgement type or one for each offset.
-    private static boolean isWellFormed(List<AckBatch> verdicts) {
+    private static boolean isWellFormed(List<AckBatch> acknowledgements) {
         long previous = -1;
-        for (AckBatch range : verdicts) {
+        for (AckBatch range : acknowledgements) {
             int types = range.types().size();
             if (range.first() > range.last()
                     || range.first() < previous
@@ -177,8 +177,8 @@ record ShareCalls(TopicStore logs, Topics topics, ShareGroupDelivery shares, Ans
         return true;
     }
 
-    private static Errors error(AckResult settled) {
-        return switch (settled) {
+    private static Errors error(AckResult outcome) {
+        return switch (outcome) {
             case DONE -> Errors.NONE;
             case NOT_ACQUIRED -> Errors.INVALID_RECORD_STATE;
             case LEADER_CHANGED -> Errors.NOT_LEADER_OR_FOLLOWER;
@@ -186,6 +186,6 @@ record ShareCalls(TopicStore logs, Topics topics, ShareGroupDelivery shares, Ans
     }
 
     @Nullable TopicView topic(Uuid id) {
-        return topics.find((short) SINCE_IDS, SINCE_IDS, "", id);
+        return topics.find((short) FIRST_VERSION_WITH_IDS, FIRST_VERSION_WITH_IDS, "", id);
     }
 }

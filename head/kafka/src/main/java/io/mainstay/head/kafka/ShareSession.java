@@ -13,43 +13,43 @@ import java.util.Set;
 /// Which partitions a member of a share group reads over one connection: it names them once, and then what changes. Each request has the next number, from 1 on. Event loop only.
 final class ShareSession {
 
-    static final int OPENS = 0;
-    static final int CLOSES = -1;
+    static final int INITIAL_EPOCH = 0;
+    static final int FINAL_EPOCH = -1;
 
-    private final Set<Part> parts = new LinkedHashSet<>();
-    private int next = 1;
+    private final Set<Partition> partitions = new LinkedHashSet<>();
+    private int nextEpoch = 1;
 
     record Key(String group, String member) {}
 
-    record Part(Uuid topic, int partition) {}
+    record Partition(Uuid topic, int partition) {}
 
     /// @return false if it is not the next one
-    boolean takes(int number) {
-        if (number != next) {
+    boolean acceptEpoch(int epoch) {
+        if (epoch != nextEpoch) {
             return false;
         }
-        next = next == Integer.MAX_VALUE ? 1 : next + 1;
+        nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
         return true;
     }
 
-    void change(ShareFetchRequestData asked) {
-        for (FetchTopic topic : asked.topics()) {
+    void update(ShareFetchRequestData request) {
+        for (FetchTopic topic : request.topics()) {
             for (FetchPartition partition : topic.partitions()) {
-                parts.add(new Part(topic.topicId(), partition.partitionIndex()));
+                partitions.add(new Partition(topic.topicId(), partition.partitionIndex()));
             }
         }
-        for (ForgottenTopic topic : asked.forgottenTopicsData()) {
+        for (ForgottenTopic topic : request.forgottenTopicsData()) {
             topic.partitions()
-                    .forEach(partition -> parts.remove(new Part(topic.topicId(), partition)));
+                    .forEach(partition -> partitions.remove(new Partition(topic.topicId(), partition)));
         }
     }
 
     /// The first one comes last the next time, so that each has its turn.
-    List<Part> inTurn() {
-        List<Part> all = List.copyOf(parts);
+    List<Partition> rotate() {
+        List<Partition> all = List.copyOf(partitions);
         if (all.size() > 1) {
-            parts.remove(all.getFirst());
-            parts.add(all.getFirst());
+            partitions.remove(all.getFirst());
+            partitions.add(all.getFirst());
         }
         return all;
     }

@@ -51,32 +51,32 @@ import java.util.function.Supplier;
 ///
 /// A replication factor or assignment is checked against all nodes, including those that are down.
 /// It does not place anything: every partition has the replicas of its raft group.
-record TopicCalls(KafkaConfig config, TopicStore logs, Topics topics) {
+record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
 
-    private static final int DELETE_SINCE_IDS = 6;
+    private static final int FIRST_DELETE_VERSION_WITH_IDS = 6;
     private static final int DEFAULT = -1;
 
-    void create(Call call) {
+    void create(KafkaCall call) {
         CreateTopicsRequestData request = call.data(CreateTopicsRequestData.class);
         CreateTopicsResponseData response = new CreateTopicsResponseData();
         List<CompletableFuture<?>> pending = new ArrayList<>();
-        for (List<CreatableTopic> same : grouped(request.topics(), CreatableTopic::name)) {
+        for (List<CreatableTopic> sameTopic : groupByTopic(request.topics(), CreatableTopic::name)) {
             CreatableTopicResult result =
                     new CreatableTopicResult()
-                            .setName(same.getFirst().name())
+                            .setName(sameTopic.getFirst().name())
                             .setErrorMessage(null);
             response.topics().add(result);
             pending.add(
                     attempt(
-                            () -> apply(creation(only(same)), request.validateOnly()),
+                            () -> apply(toCreateChange(requireSingle(sameTopic)), request.validateOnly()),
                             topic -> describe(topic, result),
                             (error, message) ->
                                     result.setErrorCode(error.code()).setErrorMessage(message)));
         }
-        whenAll(pending, () -> call.answer(response));
+        whenAll(pending, () -> call.respond(response));
     }
 
-    private TopicChange creation(CreatableTopic topic) {
+    private TopicChange toCreateChange(CreatableTopic topic) {
         String name = topic.name();
         Topic.validate(name);
         if (logs.topics().topic(name) != null) {
@@ -94,7 +94,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, Topics topics) {
             }
             settings.put(setting.name(), setting.value());
         }
-        int partitions = topic.assignments().isEmpty() ? partitions(topic) : assigned(topic);
+        int partitions = topic.assignments().isEmpty() ? partitions(topic) : partitionsFromAssignment(topic);
         return new TopicChange.Create(name, partitions, settings);
     }
 
@@ -102,7 +102,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, Topics topics) {
         int nodes = logs.replication().nodes().size();
         int factor = topic.replicationFactor();
         int partitions =
-                topic.numPartitions() == DEFAULT ? config.partitions() : topic.numPartitions();
+                topic.numPartitions() == DEFAULT ? config.defaultPartitions() : topic.numPartitions();
         if (factor != DEFAULT && (factor < 1 || (factor > nodes && partitions > 0))) {
             throw new InvalidReplicationFactorException(
                     "Replication factor %d is invalid: the cluster has %d node(s) (allowed: 1 to %d, or -1)"
@@ -111,7 +111,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, Topics topics) {
         return partitions;
     }
 
-    private int assigned(CreatableTopic topic) {
+    private int partitionsFromAssignment(CreatableTopic topic) {
         if (topic.replicationFactor() != DEFAULT || topic.numPartitions() != DEFAULT) {
             throw new InvalidRequestException(
                     "With a replica assignment, partition count and replication factor must be -1");
@@ -143,7 +143,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, Topics topics) {
     }
 
     private void describe(TopicView topic, CreatableTopicResult result) {
-        result.setTopicId(Topics.id(topic))
+        result.setTopicId(TopicResolver.id(topic))
                 .setNumPartitions(topic.partitions())
                 .setReplicationFactor(
                         (short) Math.max(1, logs.replication().replicas(topic, 0).size()))
@@ -162,69 +162,69 @@ record TopicCalls(KafkaConfig config, TopicStore logs, Topics topics) {
         return configs;
     }
 
-    void delete(Call call) {
+    void delete(KafkaCall call) {
         DeleteTopicsRequestData request = call.data(DeleteTopicsRequestData.class);
         List<DeleteTopicState> requested = new ArrayList<>(request.topics());
         request.topicNames().forEach(name -> requested.add(new DeleteTopicState().setName(name)));
         DeleteTopicsResponseData response = new DeleteTopicsResponseData();
         List<CompletableFuture<?>> pending = new ArrayList<>();
-        for (List<DeleteTopicState> same : grouped(requested, topic -> topic)) {
+        for (List<DeleteTopicState> sameTopic : groupByTopic(requested, topic -> topic)) {
             DeletableTopicResult result =
                     new DeletableTopicResult()
-                            .setName(same.getFirst().name())
-                            .setTopicId(same.getFirst().topicId());
+                            .setName(sameTopic.getFirst().name())
+                            .setTopicId(sameTopic.getFirst().topicId());
             response.responses().add(result);
             pending.add(
                     attempt(
-                            () -> logs.change(deletion(only(same))),
-                            topic -> result.setName(topic.name()).setTopicId(Topics.id(topic)),
+                            () -> logs.change(toDeleteChange(requireSingle(sameTopic))),
+                            topic -> result.setName(topic.name()).setTopicId(TopicResolver.id(topic)),
                             (error, message) ->
                                     result.setErrorCode(error.code()).setErrorMessage(message)));
         }
-        whenAll(pending, () -> call.answer(response));
+        whenAll(pending, () -> call.respond(response));
     }
 
-    private TopicChange deletion(DeleteTopicState topic) {
+    private TopicChange toDeleteChange(DeleteTopicState topic) {
         boolean byId = topic.name() == null;
         if (byId == topic.topicId().equals(Uuid.ZERO_UUID)) {
             throw new InvalidRequestException("Give either the name or the id of a topic");
         }
-        short version = (short) (byId ? DELETE_SINCE_IDS : 0);
-        TopicView known = topics.find(version, DELETE_SINCE_IDS, topic.name(), topic.topicId());
-        if (known == null) {
-            throw Topics.missing(version, DELETE_SINCE_IDS).exception();
+        short version = (short) (byId ? FIRST_DELETE_VERSION_WITH_IDS : 0);
+        TopicView existing = topics.find(version, FIRST_DELETE_VERSION_WITH_IDS, topic.name(), topic.topicId());
+        if (existing == null) {
+            throw TopicResolver.notFoundError(version, FIRST_DELETE_VERSION_WITH_IDS).exception();
         }
-        requireNotInternal(known.name());
-        return new TopicChange.Delete(known.name());
+        requireNotInternal(existing.name());
+        return new TopicChange.Delete(existing.name());
     }
 
-    void grow(Call call) {
+    void createPartitions(KafkaCall call) {
         CreatePartitionsRequestData request = call.data(CreatePartitionsRequestData.class);
         CreatePartitionsResponseData response = new CreatePartitionsResponseData();
         List<CompletableFuture<?>> pending = new ArrayList<>();
-        for (List<CreatePartitionsTopic> same :
-                grouped(request.topics(), CreatePartitionsTopic::name)) {
+        for (List<CreatePartitionsTopic> sameTopic :
+                groupByTopic(request.topics(), CreatePartitionsTopic::name)) {
             CreatePartitionsTopicResult result =
-                    new CreatePartitionsTopicResult().setName(same.getFirst().name());
+                    new CreatePartitionsTopicResult().setName(sameTopic.getFirst().name());
             response.results().add(result);
             pending.add(
                     attempt(
-                            () -> apply(growth(only(same)), request.validateOnly()),
+                            () -> apply(toGrowChange(requireSingle(sameTopic)), request.validateOnly()),
                             _ -> {},
                             (error, message) ->
                                     result.setErrorCode(error.code()).setErrorMessage(message)));
         }
-        whenAll(pending, () -> call.answer(response));
+        whenAll(pending, () -> call.respond(response));
     }
 
-    private TopicChange growth(CreatePartitionsTopic topic) {
-        TopicView known = logs.topics().topic(topic.name());
-        if (known == null) {
+    private TopicChange toGrowChange(CreatePartitionsTopic topic) {
+        TopicView existing = logs.topics().topic(topic.name());
+        if (existing == null) {
             throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception();
         }
-        requireNotInternal(known.name());
-        if (topic.assignments() != null && topic.count() > known.partitions()) {
-            int added = topic.count() - known.partitions();
+        requireNotInternal(existing.name());
+        if (topic.assignments() != null && topic.count() > existing.partitions()) {
+            int added = topic.count() - existing.partitions();
             if (topic.assignments().size() != added) {
                 throw new InvalidReplicaAssignmentException(
                         "%d partition(s) are added, but %d are assigned"
@@ -239,25 +239,25 @@ record TopicCalls(KafkaConfig config, TopicStore logs, Topics topics) {
     }
 
     private static void requireNotInternal(String name) {
-        if (Topics.isInternal(name)) {
+        if (TopicResolver.isInternal(name)) {
             throw new InvalidRequestException(
                     "The topic '%s' is managed by its coordinator".formatted(name));
         }
     }
 
     /// Groups the entries of a request that name the same topic.
-    private static <T> Collection<List<T>> grouped(Collection<T> entries, Function<T, ?> key) {
+    private static <T> Collection<List<T>> groupByTopic(Collection<T> entries, Function<T, ?> key) {
         Map<Object, List<T>> groups = new LinkedHashMap<>();
         entries.forEach(
                 one -> groups.computeIfAbsent(key.apply(one), _ -> new ArrayList<>()).add(one));
         return groups.values();
     }
 
-    private static <T> T only(List<T> same) {
-        if (same.size() > 1) {
+    private static <T> T requireSingle(List<T> sameTopic) {
+        if (sameTopic.size() > 1) {
             throw new InvalidRequestException("The request names the topic more than once");
         }
-        return same.getFirst();
+        return sameTopic.getFirst();
     }
 
     private CompletableFuture<TopicChangeOutcome> apply(TopicChange change, boolean validateOnly) {

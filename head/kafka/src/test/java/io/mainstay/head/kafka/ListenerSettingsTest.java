@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
-import io.mainstay.head.base.TlsKeys;
-import io.mainstay.head.kafka.Listener.Authentication;
+import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.kafka.KafkaListenerConfig.Authentication;
 
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 
 class ListenerSettingsTest {
 
-    private static final TlsKeys NODE_KEYS = new TlsKeys(Path.of("node.pem"), Path.of("node.key"));
+    private static final TlsKeyFiles NODE_KEYS = new TlsKeyFiles(Path.of("node.pem"), Path.of("node.key"));
 
     /// @param given `key=value`
     private static ListenerSettings read(String... given) {
@@ -38,7 +38,7 @@ class ListenerSettingsTest {
     }
 
     private static List<String> rejectedKeys(String... given) {
-        return read(given).objections().stream().map(SettingViolation::key).toList();
+        return read(given).problems().stream().map(SettingViolation::key).toList();
     }
 
     @Test
@@ -48,11 +48,11 @@ class ListenerSettingsTest {
                         "tls.certificate=node.pem",
                         "kafka.advertised-host=shop:19092",
                         "kafka.advertised-listeners=kafka-tls://secure.shop:443");
-        assertThat(read.objections()).isEmpty();
+        assertThat(read.problems()).isEmpty();
         assertThat(read.listeners())
-                .extracting(Listener::advertised)
+                .extracting(KafkaListenerConfig::advertised)
                 .containsExactly(
-                        new Advertised("shop", 19_092), new Advertised("secure.shop", 443));
+                        new AdvertisedAddress("shop", 19_092), new AdvertisedAddress("secure.shop", 443));
     }
 
     @Test
@@ -64,21 +64,21 @@ class ListenerSettingsTest {
                         "kafka.listeners=PLAINTEXT://:9092,Outside://[::]:9094",
                         "kafka.listener-security=OUTSIDE:sasl_ssl",
                         "kafka.advertised-listeners=outside://shop");
-        assertThat(read.objections()).isEmpty();
+        assertThat(read.problems()).isEmpty();
         assertThat(read.listeners())
                 .containsExactly(
-                        new Listener(
+                        new KafkaListenerConfig(
                                 "kafka.plaintext",
                                 "10.0.0.1",
                                 9092,
                                 null,
                                 null,
                                 Authentication.NONE),
-                        new Listener(
+                        new KafkaListenerConfig(
                                 "kafka.outside",
                                 "::",
                                 9094,
-                                new Advertised("shop", 0),
+                                new AdvertisedAddress("shop", 0),
                                 NODE_KEYS,
                                 Authentication.SASL));
     }
@@ -118,7 +118,7 @@ class ListenerSettingsTest {
     }
 
     @Test
-    void anyTextIsAListenerOrAnObjection() {
+    void anyTextYieldsAListenerOrAValidationProblem() {
         List<String> parts = List.of("PLAINTEXT://", "://", ":", "[", "]", "9", "%s", "h", "99999");
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 2_000; i++) {
@@ -127,7 +127,7 @@ class ListenerSettingsTest {
                 text.append(parts.get(random.nextInt(parts.size())));
             }
             ListenerSettings read = read("kafka.enabled=false", "kafka.listeners=" + text);
-            assertThat(read.listeners().size() + read.objections().size())
+            assertThat(read.listeners().size() + read.problems().size())
                     .as("%s", text)
                     .isPositive();
         }

@@ -3,9 +3,9 @@ package io.mainstay.head.rabbitmq;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Credentials;
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.base.Verdict;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.AuthResult;
 
 import java.util.function.Consumer;
 
@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 /// `guest` is an administrator here. That this user comes from this machine only is [io.mainstay.head.base.GuestRule]'s business.
 record GuestAuthenticator(Authenticator users) implements Authenticator {
 
-    private static final Credentials GUEST =
-            new Credentials.Basic(AccessLimits.GUEST, AccessLimits.GUEST);
+    private static final AuthCredentials GUEST =
+            new AuthCredentials.Basic(AccessLimits.GUEST, AccessLimits.GUEST);
 
     @Override
     public boolean isRequired() {
@@ -27,12 +27,12 @@ record GuestAuthenticator(Authenticator users) implements Authenticator {
     }
 
     @Override
-    public Verdict checkFast(Credentials credentials) {
+    public AuthResult checkFast(AuthCredentials credentials) {
         return users.isRequired() ? users.checkFast(credentials) : verifyGuest(credentials);
     }
 
     @Override
-    public void check(Credentials credentials, Consumer<Verdict> done) {
+    public void check(AuthCredentials credentials, Consumer<AuthResult> done) {
         if (users.isRequired()) {
             users.check(credentials, done);
         } else {
@@ -40,9 +40,9 @@ record GuestAuthenticator(Authenticator users) implements Authenticator {
         }
     }
 
-    private static Verdict verifyGuest(Credentials credentials) {
+    private static AuthResult verifyGuest(AuthCredentials credentials) {
         return credentials.equals(GUEST)
-                ? new Verdict.Granted(new Principal(AccessLimits.GUEST, Role.ADMIN))
-                : new Verdict.Denied();
+                ? new AuthResult.Granted(new ClientPrincipal(AccessLimits.GUEST, Role.ADMIN))
+                : new AuthResult.Denied();
     }
 }

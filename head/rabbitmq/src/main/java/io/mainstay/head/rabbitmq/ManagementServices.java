@@ -1,7 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AccessControl;
-import io.mainstay.head.web.RateBook;
+import io.mainstay.head.web.CounterRateTracker;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.service.MessagingTotals;
@@ -22,7 +22,7 @@ record ManagementServices(
         Supplier<String> adminUrl,
         Clock clock,
         MessagingTotals totals,
-        RateBook rates,
+        CounterRateTracker rates,
         RabbitMetrics metrics) {
 
     TopologyView view() {

@@ -2,12 +2,12 @@ package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.UserTags;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.web.AuthGate;
-import io.mainstay.head.web.HostCheck;
-import io.mainstay.head.web.PathParts;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.web.HostHeaderCheck;
+import io.mainstay.head.web.PathSegments;
 import io.mainstay.head.web.RouteTable;
-import io.mainstay.head.web.RouteTable.Found;
+import io.mainstay.head.web.RouteTable.Match;
 import io.mainstay.messaging.api.TopologyView;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpMethod;
@@ -28,16 +28,16 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(RabbitCalls.class);
 
     private final ManagementServices services;
-    private final AuthGate gate;
-    private final HostCheck hosts;
+    private final HttpAuthGate gate;
+    private final HostHeaderCheck hosts;
     private final RouteTable<ManagementRoute> routes = new RouteTable<>(allRoutes());
     private final String scheme;
 
     RabbitCalls(ManagementServices services, Authenticator authenticator) {
         this.services = services;
-        this.gate = new AuthGate(new GuestAuthenticator(authenticator), RabbitCalls::challenge);
-        this.hosts = HostCheck.of(services.config().web().host(), services.config().loopback());
-        this.scheme = services.config().web().tls() ? "https://" : "http://";
+        this.gate = new HttpAuthGate(new GuestAuthenticator(authenticator), RabbitCalls::challenge);
+        this.hosts = HostHeaderCheck.of(services.config().web().host(), services.config().loopback());
+        this.scheme = services.config().web().isTls() ? "https://" : "http://";
     }
 
     /// Every call there is.
@@ -66,25 +66,25 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
     @Override
     public void handle(HttpServerRequest request) {
         String path = request.path();
-        List<String> segments = PathParts.of(path == null ? "" : path);
-        if (!hosts.passes(request)) {
+        List<String> segments = PathSegments.of(path == null ? "" : path);
+        if (!hosts.isAllowed(request)) {
             RabbitJsonResponses.sendError(
                     request,
                     403,
                     "host",
                     "this node listens on loopback and is not called what the header Host says; allowed: "
-                            + hosts.allowed());
+                            + hosts.describeAllowedHosts());
         } else if (segments.isEmpty()) {
             request.response()
                     .setStatusCode(302)
                     .putHeader("Location", services.adminUrl().get())
                     .end();
         } else {
-            gate.enter(request, principal -> dispatch(request, toManagementUser(principal), segments));
+            gate.authenticate(request, principal -> dispatch(request, toManagementUser(principal), segments));
         }
     }
 
-    private ManagementUser toManagementUser(Principal principal) {
+    private ManagementUser toManagementUser(ClientPrincipal principal) {
         List<String> tags =
                 services.access()
                         .user(principal.name())
@@ -96,7 +96,7 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
     private static void challenge(HttpServerRequest request, int status, String message) {
         if (status == 401) {
             request.response()
-                    .putHeader("WWW-Authenticate", AuthGate.challenge("RabbitMQ Management"));
+                    .putHeader("WWW-Authenticate", HttpAuthGate.challenge("RabbitMQ Management"));
         }
         RabbitJsonResponses.sendError(
                 request,
@@ -111,10 +111,10 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
                 throw new ManagementApiException(
                         403, "cross_site", "a page of another site may not change anything here");
             }
-            Found<ManagementRoute> found = routes.find(request.method(), segments);
+            Match<ManagementRoute> found = routes.find(request.method(), segments);
             if (found != null) {
                 ManagementRoute route = found.route();
-                Map<String, String> pathParams = route.toPathParams(found.names());
+                Map<String, String> pathParams = route.toPathParams(found.parameters());
                 request.routed(route.path());
                 authorize(route, caller, pathParams);
                 route.handler().run(new RabbitRequest(request, caller, services, pathParams));
@@ -145,7 +145,7 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
     }
 
     private void rejectUnmatched(HttpServerRequest request, List<String> segments) throws ManagementApiException {
-        String methods = routes.methods(segments);
+        String methods = routes.allowedMethods(segments);
         if (methods.isEmpty()) {
             throw ManagementApiException.notFound();
         }

@@ -2,8 +2,8 @@ package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.UserTags;
-import io.mainstay.head.base.Definitions;
-import io.mainstay.head.web.RateBook;
+import io.mainstay.head.base.BrokerDefinitions;
+import io.mainstay.head.web.CounterRateTracker;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.platform.Clock;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /// Definitions in RabbitMQ's form, for who does not come through RabbitMQ's port. Who may do that is the caller's business.
-final class RabbitDefinitions implements Definitions {
+final class RabbitDefinitions implements BrokerDefinitions {
 
     private final ManagementServices services;
 
@@ -35,7 +35,7 @@ final class RabbitDefinitions implements Definitions {
                         () -> "",
                         clock,
                         totals,
-                        new RateBook(clock),
+                        new CounterRateTracker(clock),
                         RabbitMetrics.of(config, messaging, totals, clock)));
     }
 
@@ -47,7 +47,7 @@ final class RabbitDefinitions implements Definitions {
 
     /// See the page on RabbitMQ's management API.
     @Override
-    public CompletableFuture<Loaded> load(byte[] json, String user, Executor loop) {
+    public CompletableFuture<ImportResult> load(byte[] json, String user, Executor loop) {
         try {
             return DefinitionsImport.run(
                             services,
@@ -58,12 +58,12 @@ final class RabbitDefinitions implements Definitions {
                     .thenApply(
                             result -> {
                                 result.log();
-                                return new Loaded(
+                                return new ImportResult(
                                         result.items(), result.notes(), result.failures(), "");
                             });
         } catch (ManagementApiException e) {
             return CompletableFuture.completedFuture(
-                    new Loaded(0, List.of(), List.of(), e.reason()));
+                    new ImportResult(0, List.of(), List.of(), e.reason()));
         }
     }
 }

@@ -5,7 +5,7 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.web.RateBook;
+import io.mainstay.head.web.CounterRateTracker;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.service.MessagingTotals;
@@ -50,7 +50,7 @@ public final class RabbitHead implements Head {
                         adminUrl,
                         clock,
                         totals,
-                        new RateBook(clock),
+                        new CounterRateTracker(clock),
                         RabbitMetrics.of(config, messaging, totals, clock));
         RabbitCalls calls = new RabbitCalls(services, authenticator);
         WebServer server = WebServer.start(vertx, 1, config.web(), calls);

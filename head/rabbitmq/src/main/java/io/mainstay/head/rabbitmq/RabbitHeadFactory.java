@@ -1,14 +1,14 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AccessControl;
-import io.mainstay.head.base.Definitions;
+import io.mainstay.head.base.BrokerDefinitions;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.NodeStatus.Resources;
-import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
@@ -54,7 +54,7 @@ public final class RabbitHeadFactory implements HeadFactory {
         context.services().register(RabbitHeadConfig.class, config);
         context.services()
                 .register(
-                        Definitions.class,
+                        BrokerDefinitions.class,
                         RabbitDefinitions.of(
                                 config,
                                 context.services().get(Messaging.class),
@@ -101,16 +101,16 @@ public final class RabbitHeadFactory implements HeadFactory {
                 resources.diskFreeBytes(),
                 resources.diskLimitBytes(),
                 resources.diskLow(),
-                node.ready(),
+                node.isReady(),
                 listeners(context),
                 node.process(),
                 context.settings().intValue("amqp.max-connections"),
-                certificate(context.tls(), node.certificateEnd()),
+                certificate(context.tls(), node.certificateExpiry()),
                 node.peerAlarms());
     }
 
     private static RabbitNodeInfo.@Nullable Certificate certificate(
-            @Nullable TlsKeys tls, @Nullable Instant end) {
+            @Nullable TlsKeyFiles tls, @Nullable Instant end) {
         return tls == null || end == null
                 ? null
                 : new RabbitNodeInfo.Certificate(tls.certificate().toString(), end.toEpochMilli());

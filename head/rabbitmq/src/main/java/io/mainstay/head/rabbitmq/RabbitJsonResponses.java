@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.head.web.JsonAnswers;
+import io.mainstay.head.web.JsonResponses;
 import io.vertx.core.http.HttpServerRequest;
 
 import java.util.LinkedHashMap;
@@ -12,7 +12,7 @@ final class RabbitJsonResponses {
     private RabbitJsonResponses() {}
 
     static void send(HttpServerRequest request, int status, Object value) {
-        JsonAnswers.answer(request, status, value);
+        JsonResponses.send(request, status, value);
     }
 
     static void sendError(HttpServerRequest request, int status, String error, String reason) {

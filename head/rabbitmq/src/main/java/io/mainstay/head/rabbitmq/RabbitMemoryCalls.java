@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.head.base.ProcessFacts;
+import io.mainstay.head.base.ProcessStats;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +47,7 @@ final class RabbitMemoryCalls {
                 ManagementRoute.get(MEMORY + "/relative", RequiredUserTag.MONITORING, RabbitMemoryCalls::showRelative));
     }
 
-    private static Map<String, Object> breakdown(ProcessFacts.Memory memory) {
+    private static Map<String, Object> breakdown(ProcessStats.Memory memory) {
         Map<String, Object> parts = new LinkedHashMap<>();
         PROCESS_CATEGORIES.forEach(name -> parts.put(name, 0L));
         parts.put("other_proc", memory.heap());
@@ -59,11 +59,11 @@ final class RabbitMemoryCalls {
         return parts;
     }
 
-    private static long allocated(ProcessFacts.Memory memory) {
+    private static long allocated(ProcessStats.Memory memory) {
         return memory.heapCommitted() + memory.code() + memory.buffers();
     }
 
-    private static ProcessFacts.Memory memory(RabbitRequest request) throws ManagementApiException {
+    private static ProcessStats.Memory memory(RabbitRequest request) throws ManagementApiException {
         RabbitNodeCalls.checkNode(request);
         return request.services().config().nodeInfo().get().process().memory();
     }
@@ -73,7 +73,7 @@ final class RabbitMemoryCalls {
     }
 
     /// Also part of a node that is asked for with `memory=true`.
-    static Map<String, Object> absoluteJson(ProcessFacts.Memory memory) {
+    static Map<String, Object> absoluteJson(ProcessStats.Memory memory) {
         Map<String, Object> parts = breakdown(memory);
         parts.put("strategy", "rss");
         Map<String, Object> total = new LinkedHashMap<>();
@@ -86,7 +86,7 @@ final class RabbitMemoryCalls {
 
     /// In per cent of what the process has; what is there at all has 1 at least.
     private static void showRelative(RabbitRequest request) throws ManagementApiException {
-        ProcessFacts.Memory memory = memory(request);
+        ProcessStats.Memory memory = memory(request);
         Map<String, Object> parts = new LinkedHashMap<>();
         parts.put("total", 100);
         breakdown(memory)

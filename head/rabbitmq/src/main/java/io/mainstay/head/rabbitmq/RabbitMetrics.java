@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.head.base.ProcessFacts;
+import io.mainstay.head.base.ProcessStats;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
@@ -236,7 +236,7 @@ public final class RabbitMetrics {
 
     private void writeProcess(RabbitMetricsWriter out, ConnectionTotals connectionTotals) {
         RabbitNodeInfo info = config.nodeInfo().get();
-        ProcessFacts process = info.process();
+        ProcessStats process = info.process();
         out.gauge(
                 "rabbitmq_erlang_uptime_seconds",
                 "Node uptime",
@@ -256,9 +256,9 @@ public final class RabbitMetrics {
         out.gauge(
                 "rabbitmq_erlang_scheduler_run_queue",
                 "Threads that wait for a processor",
-                process.waiting());
+                process.loadAverage());
         out.counter(
-                "rabbitmq_erlang_gc_runs_total", "Collections of garbage", process.collections());
+                "rabbitmq_erlang_gc_runs_total", "Collections of garbage", process.gcCount());
         out.counter(
                 "rabbitmq_erlang_gc_reclaimed_bytes_total",
                 "Bytes freed by the garbage collector",

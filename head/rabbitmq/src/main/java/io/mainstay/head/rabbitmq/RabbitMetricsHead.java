@@ -4,9 +4,9 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.web.Answers;
-import io.mainstay.head.web.AuthGate;
-import io.mainstay.head.web.HostCheck;
+import io.mainstay.head.web.HttpResponses;
+import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.web.HostHeaderCheck;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;
@@ -44,20 +44,20 @@ public final class RabbitMetricsHead implements Head {
             Vertx vertx)
             throws PortUnavailableException {
         RabbitMetrics metrics = RabbitMetrics.of(config, messaging, totals, clock);
-        AuthGate gate = new AuthGate(authenticator, "RabbitMQ metrics");
-        HostCheck hosts = HostCheck.of(web.host(), config.loopback());
+        HttpAuthGate gate = new HttpAuthGate(authenticator, "RabbitMQ metrics");
+        HostHeaderCheck hosts = HostHeaderCheck.of(web.host(), config.loopback());
         Handler<HttpServerRequest> handler =
                 request -> {
-                    if (!hosts.passes(request)) {
-                        Answers.refuse(request, 403, "Allowed hosts: " + hosts.allowed());
+                    if (!hosts.isAllowed(request)) {
+                        HttpResponses.reject(request, 403, "Allowed hosts: " + hosts.describeAllowedHosts());
                     } else {
-                        gate.enter(
+                        gate.authenticate(
                                 request,
                                 principal -> {
                                     switch (principal.role()) {
                                         case ADMIN, OPERATOR, VIEWER -> respond(request, metrics);
                                         case SERVICE, CLIENT ->
-                                                Answers.refuse(
+                                                HttpResponses.reject(
                                                         request,
                                                         403,
                                                         "ADMIN, OPERATOR and VIEWER may read.");
@@ -72,12 +72,12 @@ public final class RabbitMetricsHead implements Head {
     private static void respond(HttpServerRequest request, RabbitMetrics metrics) {
         boolean read = request.method() == HttpMethod.GET || request.method() == HttpMethod.HEAD;
         if (!read) {
-            Answers.refuse(request, 405, "GET only.");
+            HttpResponses.reject(request, 405, "GET only.");
             return;
         }
         String text = metrics.render(String.valueOf(request.path()), request.params());
         if (text == null) {
-            Answers.refuse(
+            HttpResponses.reject(
                     request,
                     404,
                     "There are /metrics, /metrics/per-object and /metrics/detailed only.");

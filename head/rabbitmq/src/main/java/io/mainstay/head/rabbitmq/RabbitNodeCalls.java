@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.head.base.ProcessFacts;
+import io.mainstay.head.base.ProcessStats;
 import io.mainstay.head.rabbitmq.RabbitNodeInfo.Listener;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.TrafficCounters.Counter;
@@ -235,7 +235,7 @@ final class RabbitNodeCalls {
         fields.put("disk_free_limit", info.diskLimitBytes());
         fields.put("disk_free_alarm", info.diskAlarm());
         fields.put("uptime", request.services().clock().wallMs() - info.startedMs());
-        ProcessFacts process = info.process();
+        ProcessStats process = info.process();
         fields.put("fd_total", process.maxFiles());
         putWithRate(fields, "fd_used", process.openFiles(), request);
         fields.put("sockets_total", info.maxClients());
@@ -247,14 +247,14 @@ final class RabbitNodeCalls {
         fields.put("proc_total", process.maxThreads());
         putWithRate(fields, "proc_used", process.threads(), request);
         fields.put("mem_calculation_strategy", "allocated");
-        putWithRate(fields, "gc_num", process.collections(), request);
+        putWithRate(fields, "gc_num", process.gcCount(), request);
         putWithRate(fields, "gc_bytes_reclaimed", process.collectedBytes(), request);
         putWithRate(fields, "io_write_bytes", process.journalBytes(), request);
         putWithRate(fields, "io_sync_count", process.syncs(), request);
         fields.put(
                 "io_sync_avg_time",
                 process.syncs() == 0 ? 0 : process.syncNanos() / 1e6 / process.syncs());
-        fields.put("run_queue", Math.max(0, process.waiting()));
+        fields.put("run_queue", Math.max(0, process.loadAverage()));
         fields.put("processors", processors);
         fields.put("rates_mode", "basic");
         fields.put("exchange_types", namedEntries(EXCHANGE_TYPES));

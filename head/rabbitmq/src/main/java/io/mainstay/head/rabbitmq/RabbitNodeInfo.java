@@ -1,7 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.head.base.NodeStatus.PeerAlarm;
-import io.mainstay.head.base.ProcessFacts;
+import io.mainstay.head.base.ProcessStats;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ public record RabbitNodeInfo(
         boolean diskAlarm,
         boolean ready,
         List<Listener> listeners,
-        ProcessFacts process,
+        ProcessStats process,
         long maxClients,
         @Nullable Certificate certificate,
         List<PeerAlarm> peerAlarms) {

@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.head.web.Bodies;
+import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
@@ -110,7 +110,7 @@ record RabbitRequest(
     }
 
     void readBody(int maxBytes, Step<RabbitJsonBody> then) {
-        Bodies.read(http, maxBytes, bytes -> run(() -> then.accept(RabbitJsonBody.parse(bytes))));
+        RequestBodyReader.read(http, maxBytes, bytes -> run(() -> then.accept(RabbitJsonBody.parse(bytes))));
     }
 
     /// Where sessions of this request live.

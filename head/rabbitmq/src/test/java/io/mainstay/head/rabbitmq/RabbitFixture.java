@@ -3,9 +3,9 @@ package io.mainstay.head.rabbitmq;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.head.base.AccessAuthenticator;
-import io.mainstay.head.base.ProcessFacts;
+import io.mainstay.head.base.ProcessStats;
 import io.mainstay.head.rabbitmq.RabbitNodeInfo.Listener;
-import io.mainstay.head.web.EventLoops;
+import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
@@ -62,7 +62,7 @@ final class RabbitFixture implements AutoCloseable {
     /// Why publishers are held back.
     volatile String alarm = "";
 
-    private final Vertx vertx = EventLoops.start(1);
+    private final Vertx vertx = HttpEventLoops.start(1);
     private final HttpClient client = HttpClient.newHttpClient();
     private final SegmentedJournal journal;
     private final RaftGroups groups;
@@ -189,7 +189,7 @@ final class RabbitFixture implements AutoCloseable {
                         new Listener("amqp", "127.0.0.1", 5672, false),
                         new Listener("amqp/ssl", "127.0.0.1", 5671, true),
                         new Listener("http", "127.0.0.1", 15672, false)),
-                new ProcessFacts(
+                new ProcessStats(
                         30,
                         1024,
                         40,
@@ -200,7 +200,7 @@ final class RabbitFixture implements AutoCloseable {
                         5_000,
                         12,
                         6_000_000,
-                        new ProcessFacts.Memory(300, 400, 100, 50, 1_000)),
+                        new ProcessStats.Memory(300, 400, 100, 50, 1_000)),
                 100,
                 new RabbitNodeInfo.Certificate("/etc/node.pem", certificateExpiresMs),
                 List.of());

@@ -1,18 +1,18 @@
 package io.mainstay.head.seata;
 
-import io.mainstay.head.base.Principal;
+import io.mainstay.head.base.ClientPrincipal;
 
 /// Who may begin transactions and take part in them.
 final class SeataAuthorizer {
 
     private SeataAuthorizer() {}
 
-    static boolean mayBegin(Principal principal) {
+    static boolean mayBegin(ClientPrincipal principal) {
         boolean hasRole =
                 switch (principal.role()) {
                     case ADMIN, OPERATOR, SERVICE -> true;
                     case VIEWER, CLIENT -> false;
                 };
-        return hasRole && principal.reaches("default");
+        return hasRole && principal.canAccess("default");
     }
 }

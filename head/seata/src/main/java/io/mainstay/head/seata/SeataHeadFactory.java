@@ -3,7 +3,7 @@ package io.mainstay.head.seata;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
-import io.mainstay.head.base.Announcer;
+import io.mainstay.head.base.AddressAnnouncer;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -131,20 +131,20 @@ public final class SeataHeadFactory implements HeadFactory {
                 advertised == null
                         ? SeataAddress.of(reachableAddress(endpoint.host()), endpoint.port())
                         : advertised.withDefaultPort(endpoint.port());
-        List<Announcer> announcers = new ArrayList<>();
+        List<AddressAnnouncer> announcers = new ArrayList<>();
         if (types.contains(SeataSettings.EUREKA)) {
             announcers.add(
                     context.services()
-                            .get(Announcer.InRegistry.class)
+                            .get(AddressAnnouncer.InRegistry.class)
                             .instance(cluster, address.host(), address.port()));
         }
         if (types.contains(SeataSettings.ZOOKEEPER)) {
             announcers.add(
                     context.services()
-                            .get(Announcer.InZnodeTree.class)
+                            .get(AddressAnnouncer.InZnodeTree.class)
                             .znode("/registry/zk/" + cluster + "/" + address));
         }
-        Runnable tick = () -> announcers.forEach(Announcer::tick);
+        Runnable tick = () -> announcers.forEach(AddressAnnouncer::tick);
         tick.run();
         stops.add(context.platform().threads().every("seata-registry", ANNOUNCE_TICK, tick)::close);
         announcers.forEach(announcer -> stops.add(announcer::close));

@@ -1,8 +1,8 @@
 package io.mainstay.head.seata;
 
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Credentials;
-import io.mainstay.head.base.Verdict;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.seata.TmRmPairing.Identity;
 
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ final class SeataLogin {
             done.accept("");
         } else if (accessKey.find()) {
             authenticator.check(
-                    new Credentials.Bearer(accessKey.group(1).strip()),
+                    new AuthCredentials.Bearer(accessKey.group(1).strip()),
                     verdict ->
                             loop.execute(
                                     () -> done.accept(onVerdict(verdict, register.isRm(), key))));
@@ -54,11 +54,11 @@ final class SeataLogin {
         }
     }
 
-    private String onVerdict(Verdict verdict, boolean isRm, Identity key) {
-        if (verdict instanceof Verdict.Unavailable) {
+    private String onVerdict(AuthResult verdict, boolean isRm, Identity key) {
+        if (verdict instanceof AuthResult.Unavailable) {
             return "its seata.access-key cannot be checked now";
         }
-        if (!(verdict instanceof Verdict.Granted granted)) {
+        if (!(verdict instanceof AuthResult.Granted granted)) {
             return "its seata.access-key is not a valid token";
         }
         if (!SeataAuthorizer.mayBegin(granted.principal())) {

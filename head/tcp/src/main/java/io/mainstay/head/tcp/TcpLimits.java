@@ -8,10 +8,10 @@ import java.time.Duration;
 ///
 /// @param sockets that are open at once, on all its ports together; one more is closed without a word
 /// @param idle a socket without a byte for so long is closed; zero: the protocol has beats of its own and sees to it
-public record TcpLimits(int sockets, Duration idle) {
+public record TcpLimits(int maxSockets, Duration idleTimeout) {
 
     public TcpLimits {
-        Check.that(sockets > 0, "%s sockets, allowed: 1 and up", sockets);
-        Check.that(!idle.isNegative(), "idle for %s", idle);
+        Check.that(maxSockets > 0, "%s sockets, allowed: 1 and up", maxSockets);
+        Check.that(!idleTimeout.isNegative(), "idle for %s", idleTimeout);
     }
 }

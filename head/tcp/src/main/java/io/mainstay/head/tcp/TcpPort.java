@@ -2,7 +2,7 @@ package io.mainstay.head.tcp;
 
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadPort;
-import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsKeyFiles;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,15 +22,15 @@ public record TcpPort(String id, String scheme, String host, int port, @Nullable
     /// @param clientRequired whether a client without a certificate is turned away
     /// @param protocols that a client may choose from (ALPN), the best first; empty: there is one
     public record Tls(
-            TlsKeys keys, @Nullable Path clientCa, boolean clientRequired, List<String> protocols) {
+            TlsKeyFiles keys, @Nullable Path clientCa, boolean clientCertRequired, List<String> protocols) {
 
-        public Tls(TlsKeys keys, @Nullable Path clientCa, boolean clientRequired) {
-            this(keys, clientCa, clientRequired, List.of());
+        public Tls(TlsKeyFiles keys, @Nullable Path clientCa, boolean clientCertRequired) {
+            this(keys, clientCa, clientCertRequired, List.of());
         }
     }
 
     /// The same, where clients choose the protocol if there is TLS.
-    public TcpPort offering(String... protocols) {
+    public TcpPort withAlpn(String... protocols) {
         return tls == null
                 ? this
                 : new TcpPort(
@@ -38,12 +38,12 @@ public record TcpPort(String id, String scheme, String host, int port, @Nullable
                         scheme,
                         host,
                         port,
-                        new Tls(tls.keys, tls.clientCa, tls.clientRequired, List.of(protocols)));
+                        new Tls(tls.keys, tls.clientCa, tls.clientCertRequired, List.of(protocols)));
     }
 
     /// One of a node's ports, over TLS if it is [HeadPort#tlsOnly].
     public static TcpPort of(HeadContext context, HeadPort port, String scheme) {
-        TlsKeys keys = context.tls();
+        TlsKeyFiles keys = context.tls();
         return new TcpPort(
                 port.id(),
                 scheme,

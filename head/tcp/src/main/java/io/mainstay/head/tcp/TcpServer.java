@@ -66,18 +66,18 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     private static final long CLOSE_SECONDS = 5;
 
     /// For clients to read that the node stops.
-    private static final long TOLD_SECONDS = 2;
+    private static final long SHUTDOWN_NOTICE_SECONDS = 2;
 
-    private static final int LEAST_READ_BYTES = 512;
+    private static final int MIN_READ_BYTES = 512;
     private static final int FIRST_READ_BYTES = 4 << 10;
 
     /// Large frames come whole more often than not, and what is whole is not copied.
-    private static final int MOST_READ_BYTES = 256 << 10;
+    private static final int MAX_READ_BYTES = 256 << 10;
 
     private static final int BACKLOG = 4096;
 
     /// Of the first message of TLS, which names the server.
-    private static final int MOST_HELLO_BYTES = 64 << 10;
+    private static final int MAX_HELLO_BYTES = 64 << 10;
 
     private static final long HELLO_MS = 10_000;
 
@@ -87,8 +87,8 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     private final EventLoopGroup loops;
     private final List<Channel> listeners = new ArrayList<>();
     private final Map<Channel, C> open = new ConcurrentHashMap<>();
-    private final CompletableFuture<Void> gone = new CompletableFuture<>();
-    private volatile boolean ending;
+    private final CompletableFuture<Void> allClosed = new CompletableFuture<>();
+    private volatile boolean closing;
 
     /// @param name of its threads, `mainstay-<name>`
     public TcpServer(String name, TcpLimits limits) {
@@ -96,17 +96,17 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     }
 
     /// @param crowds whether thousands of clients may have to be told something at one moment: then they get a loop for each core
-    public TcpServer(String name, TcpLimits limits, boolean crowds) {
+    public TcpServer(String name, TcpLimits limits, boolean largeFanOut) {
         int cores = Runtime.getRuntime().availableProcessors();
-        int few = Math.max(1, cores / 2);
+        int initialLoops = Math.max(1, cores / 2);
         this.name = name;
         this.limits = limits;
         this.loops =
                 new MultiThreadIoEventLoopGroup(
-                        crowds ? cores : few,
+                        largeFanOut ? cores : initialLoops,
                         new ThreadPerTaskExecutor(
                                 new DefaultThreadFactory("mainstay-" + name, true)),
-                        new LoopChooser(few, open::size),
+                        new EventLoopChooser(initialLoops, open::size),
                         epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
@@ -114,24 +114,24 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     ///
     /// @param connected called on the socket's event loop for each
     /// @throws PortUnavailableException with a sentence for people; also if certificate or key cannot be used. Close the server then
-    public Endpoint listen(TcpPort port, Supplier<C> connected) throws PortUnavailableException {
-        SslContext tls = context(port);
-        return bind(port, tls == null ? null : tls::newHandler, connected);
+    public Endpoint listen(TcpPort port, Supplier<C> connectionFactory) throws PortUnavailableException {
+        SslContext tls = sslContext(port);
+        return bind(port, tls == null ? null : tls::newHandler, connectionFactory);
     }
 
     /// The same over TLS, with the certificate that belongs to the name that a client asks for.
     ///
     /// @param contexts by those names, asked for each connection: another one may be given at any time
     public Endpoint listen(
-            TcpPort port, Mapping<? super String, SslContext> contexts, Supplier<C> connected)
+            TcpPort port, Mapping<? super String, SslContext> contexts, Supplier<C> connectionFactory)
             throws PortUnavailableException {
-        return bind(port, _ -> new SniHandler(contexts, MOST_HELLO_BYTES, HELLO_MS), connected);
+        return bind(port, _ -> new SniHandler(contexts, MAX_HELLO_BYTES, HELLO_MS), connectionFactory);
     }
 
     private Endpoint bind(
             TcpPort port,
             @Nullable Function<ByteBufAllocator, ChannelHandler> tls,
-            Supplier<C> connected)
+            Supplier<C> connectionFactory)
             throws PortUnavailableException {
         Class<? extends ServerChannel> type =
                 epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
@@ -146,12 +146,12 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
                         .childOption(
                                 ChannelOption.RECVBUF_ALLOCATOR,
                                 new AdaptiveRecvByteBufAllocator(
-                                        LEAST_READ_BYTES, FIRST_READ_BYTES, MOST_READ_BYTES))
+                                        MIN_READ_BYTES, FIRST_READ_BYTES, MAX_READ_BYTES))
                         .childHandler(
                                 new ChannelInitializer<SocketChannel>() {
                                     @Override
                                     protected void initChannel(SocketChannel channel) {
-                                        connected(channel, tls, connected);
+                                        onConnected(channel, tls, connectionFactory);
                                     }
                                 });
         ChannelFuture bound = bootstrap.bind(new InetSocketAddress(port.host(), port.port()));
@@ -160,15 +160,15 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             throw unavailable(port, bound.cause());
         }
         listeners.add(bound.channel());
-        int got = ((InetSocketAddress) bound.channel().localAddress()).getPort();
-        return new Endpoint(port.id(), port.scheme(), port.host(), got);
+        int boundPort = ((InetSocketAddress) bound.channel().localAddress()).getPort();
+        return new Endpoint(port.id(), port.scheme(), port.host(), boundPort);
     }
 
     private static PortUnavailableException unavailable(TcpPort port, Throwable cause) {
         return PortUnavailableException.of(port.id(), port.host(), port.port(), cause);
     }
 
-    private static @Nullable SslContext context(TcpPort port) throws PortUnavailableException {
+    private static @Nullable SslContext sslContext(TcpPort port) throws PortUnavailableException {
         TcpPort.Tls tls = port.tls();
         if (tls == null) {
             return null;
@@ -180,10 +180,10 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             if (tls.clientCa() != null) {
                 builder.trustManager(tls.clientCa().toFile())
                         .clientAuth(
-                                tls.clientRequired() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
+                                tls.clientCertRequired() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
             }
             if (!tls.protocols().isEmpty()) {
-                builder.applicationProtocolConfig(offering(tls.protocols()));
+                builder.applicationProtocolConfig(alpnConfig(tls.protocols()));
             }
             return builder.build();
         } catch (SSLException | IllegalArgumentException unusable) {
@@ -192,7 +192,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     }
 
     /// Lets clients choose one of the protocols (ALPN), the best first.
-    public static ApplicationProtocolConfig offering(List<String> protocols) {
+    public static ApplicationProtocolConfig alpnConfig(List<String> protocols) {
         return new ApplicationProtocolConfig(
                 Protocol.ALPN,
                 SelectorFailureBehavior.NO_ADVERTISE,
@@ -200,24 +200,24 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
                 protocols);
     }
 
-    private void connected(
+    private void onConnected(
             SocketChannel channel,
             @Nullable Function<ByteBufAllocator, ChannelHandler> tls,
-            Supplier<C> connected) {
-        if (ending || open.size() >= limits.sockets()) {
+            Supplier<C> connectionFactory) {
+        if (closing || open.size() >= limits.maxSockets()) {
             // No answer: who says nothing yet is not worth the memory of a sentence.
             LOG.debug("{} client {}: too many sockets", name, channel.remoteAddress());
             channel.close();
             return;
         }
-        C connection = connected.get();
+        C connection = connectionFactory.get();
         open.put(channel, connection);
-        channel.closeFuture().addListener(closed -> closed(channel));
+        channel.closeFuture().addListener(closed -> onClosed(channel));
         if (tls != null) {
             channel.pipeline().addLast(tls.apply(channel.alloc()));
         }
-        if (!limits.idle().isZero()) {
-            channel.pipeline().addLast(new Silence(limits.idle().toMillis()));
+        if (!limits.idleTimeout().isZero()) {
+            channel.pipeline().addLast(new IdleTimeoutHandler(limits.idleTimeout().toMillis()));
         }
         connection.addHandlers(channel.pipeline());
     }
@@ -225,25 +225,25 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     /// Where a connection whose handlers only read writes with the fewest steps: among thousands of sockets each of them is far from the processor.
     ///
     /// @param own the context of one of these handlers
-    public static ChannelHandlerContext wayOut(ChannelHandlerContext own) {
-        ChannelHandlerContext first = own.pipeline().context(Silence.class);
-        return first == null ? own : first;
+    public static ChannelHandlerContext writeContext(ChannelHandlerContext handlerContext) {
+        ChannelHandlerContext first = handlerContext.pipeline().context(IdleTimeoutHandler.class);
+        return first == null ? handlerContext : first;
     }
 
-    private void closed(SocketChannel channel) {
+    private void onClosed(SocketChannel channel) {
         open.remove(channel);
-        if (ending && open.isEmpty()) {
-            gone.complete(null);
+        if (closing && open.isEmpty()) {
+            allClosed.complete(null);
         }
     }
 
     /// Sockets that are open now, whether their clients are known or not.
-    public int count() {
+    public int connectionCount() {
         return open.size();
     }
 
     /// Calls `action` for each open connection, on its event loop; for none if the server is closed.
-    public void each(Consumer<C> action) {
+    public void forEachConnection(Consumer<C> action) {
         try {
             open.forEach(
                     (channel, connection) ->
@@ -254,7 +254,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     }
 
     /// Calls `action` on each event loop; on none if the server is closed.
-    public void eachLoop(Consumer<EventLoop> action) {
+    public void forEachLoop(Consumer<EventLoop> action) {
         try {
             loops.forEach(loop -> loop.execute(() -> action.accept((EventLoop) loop)));
         } catch (RejectedExecutionException closed) {
@@ -269,27 +269,27 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         if (loops.isShuttingDown()) {
             return;
         }
-        ending = true;
+        closing = true;
         listeners.forEach(listener -> listener.close().awaitUninterruptibly());
-        each(TcpConnection::onShutdown);
+        forEachConnection(TcpConnection::onShutdown);
         // Event loops that end cut their connections first, also from what they were just asked to
         // send.
         if (!open.isEmpty()) {
-            gone.completeOnTimeout(null, TOLD_SECONDS, TimeUnit.SECONDS).join();
+            allClosed.completeOnTimeout(null, SHUTDOWN_NOTICE_SECONDS, TimeUnit.SECONDS).join();
         }
-        boolean ended =
+        boolean terminated =
                 loops.shutdownGracefully(100, CLOSE_SECONDS * 1000, TimeUnit.MILLISECONDS)
                         .awaitUninterruptibly(CLOSE_SECONDS + 1, TimeUnit.SECONDS);
-        if (!ended) {
+        if (!terminated) {
             LOG.warn("The event loops of {} did not end in time", name);
         }
     }
 
     /// Closes a socket on which nothing comes.
-    private static final class Silence extends IdleStateHandler {
+    private static final class IdleTimeoutHandler extends IdleStateHandler {
 
-        Silence(long mostMs) {
-            super(mostMs, 0, 0, TimeUnit.MILLISECONDS);
+        IdleTimeoutHandler(long maxMs) {
+            super(maxMs, 0, 0, TimeUnit.MILLISECONDS);
         }
 
         @Override

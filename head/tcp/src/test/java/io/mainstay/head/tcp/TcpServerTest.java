@@ -60,7 +60,7 @@ class TcpServerTest {
         return new Socket(to.host(), to.port());
     }
 
-    private static String answer(Socket socket, String sent) throws IOException {
+    private static String exchange(Socket socket, String sent) throws IOException {
         socket.getOutputStream().write(sent.getBytes(StandardCharsets.US_ASCII));
         return new String(
                 socket.getInputStream().readNBytes(sent.length()), StandardCharsets.US_ASCII);
@@ -72,36 +72,36 @@ class TcpServerTest {
     }
 
     @Test
-    void clientsAreServedAndToldWhenItEnds() throws Exception {
+    void clientsAreServedAndNotifiedOnShutdown() throws Exception {
         Endpoint endpoint = server.listen(port(0), Echo::new);
         assertThat(endpoint.url()).isEqualTo("echo://127.0.0.1:" + endpoint.port());
         try (Socket socket = connected(endpoint)) {
-            assertThat(answer(socket, "hello")).isEqualTo("hello");
-            assertThat(server.count()).isEqualTo(1);
+            assertThat(exchange(socket, "hello")).isEqualTo("hello");
+            assertThat(server.connectionCount()).isEqualTo(1);
 
             server.close();
 
             assertThat(socket.getInputStream().readAllBytes()).asString().isEqualTo("bye");
-            assertThat(server.count()).isZero();
+            assertThat(server.connectionCount()).isZero();
         }
     }
 
     @Test
-    void oneSocketTooManyIsClosed() throws Exception {
+    void socketAboveTheLimitIsClosed() throws Exception {
         Endpoint endpoint = server.listen(port(0), Echo::new);
         try (Socket one = connected(endpoint);
                 Socket two = connected(endpoint)) {
-            answer(one, "1");
-            answer(two, "2");
+            exchange(one, "1");
+            exchange(two, "2");
             try (Socket three = connected(endpoint)) {
                 assertThat(three.getInputStream().read()).isEqualTo(-1);
             }
-            assertThat(answer(two, "2")).isEqualTo("2");
+            assertThat(exchange(two, "2")).isEqualTo("2");
         }
     }
 
     @Test
-    void aSilentSocketIsClosed() throws Exception {
+    void idleSocketIsClosed() throws Exception {
         server.close();
         server = new TcpServer<>("echo", new TcpLimits(2, Duration.ofMillis(50)));
         try (Socket silent = connected(server.listen(port(0), Echo::new))) {
@@ -110,7 +110,7 @@ class TcpServerTest {
     }
 
     @Test
-    void aTakenPortIsToldWithItsKey() throws Exception {
+    void portInUseErrorNamesTheKey() throws Exception {
         try (ServerSocket owner = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> server.listen(port(owner.getLocalPort()), Echo::new))
                     .isInstanceOf(PortUnavailableException.class)

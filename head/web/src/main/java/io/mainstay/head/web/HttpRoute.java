@@ -15,26 +15,26 @@ public interface HttpRoute {
     /// Begins with `/`; a part in braces stands for any one part.
     String path();
 
-    default boolean acceptsMethod(HttpMethod asked) {
-        return asked.equals(method());
+    default boolean acceptsMethod(HttpMethod requested) {
+        return requested.equals(method());
     }
 
     /// The parts that stand where the path has names, in their order, or `null` if it is another path.
     ///
     /// @param parts decoded, of the request
-    default @Nullable List<String> match(List<String> parts) {
-        String[] own = path().substring(1).split("/");
-        if (own.length != parts.size()) {
+    default @Nullable List<String> match(List<String> segments) {
+        String[] pattern = path().substring(1).split("/");
+        if (pattern.length != segments.size()) {
             return null;
         }
-        List<String> names = new ArrayList<>();
-        for (int i = 0; i < own.length; i++) {
-            if (own[i].startsWith("{")) {
-                names.add(parts.get(i));
-            } else if (!own[i].equals(parts.get(i))) {
+        List<String> parameters = new ArrayList<>();
+        for (int i = 0; i < pattern.length; i++) {
+            if (pattern[i].startsWith("{")) {
+                parameters.add(segments.get(i));
+            } else if (!pattern[i].equals(segments.get(i))) {
                 return null;
             }
         }
-        return names;
+        return parameters;
     }
 }

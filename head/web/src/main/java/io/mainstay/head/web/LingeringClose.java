@@ -12,33 +12,33 @@ import io.vertx.core.http.HttpServerRequest;
 final class LingeringClose {
 
     static final long MAX_BYTES = 64 << 20;
-    static final long MOST_MS = 5_000;
+    static final long MAX_MS = 5_000;
 
     private final HttpServerRequest request;
-    private long thrownAway;
+    private long discardedBytes;
 
     private LingeringClose(HttpServerRequest request) {
         this.request = request;
     }
 
     /// After the answer is written; on the request's event loop.
-    static void of(HttpServerRequest request) {
+    static void start(HttpServerRequest request) {
         if (request.isEnded()) {
             request.connection().close();
             return;
         }
         Vertx vertx = Vertx.currentContext().owner();
-        long timer = vertx.setTimer(MOST_MS, late -> request.connection().close());
+        long timer = vertx.setTimer(MAX_MS, late -> request.connection().close());
         request.connection().closeHandler(closed -> vertx.cancelTimer(timer));
         LingeringClose close = new LingeringClose(request);
-        request.handler(close::throwAway);
+        request.handler(close::discard);
         request.endHandler(ended -> request.connection().close());
         request.resume();
     }
 
-    private void throwAway(Buffer part) {
-        thrownAway += part.length();
-        if (thrownAway > MAX_BYTES) {
+    private void discard(Buffer chunk) {
+        discardedBytes += chunk.length();
+        if (discardedBytes > MAX_BYTES) {
             request.connection().close();
         }
     }

@@ -16,18 +16,18 @@ public record PublicUrl(String scheme, String authority) {
         try {
             URI url = URI.create(text);
             String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
-            boolean known = scheme.equals("https") || scheme.equals("http");
-            if (known
+            boolean isHttp = scheme.equals("https") || scheme.equals("http");
+            if (isHttp
                     && url.getHost() != null
                     && url.getRawUserInfo() == null
                     && url.getRawQuery() == null
                     && url.getRawFragment() == null) {
-                int usual = scheme.equals("https") ? 443 : 80;
+                int defaultPort = scheme.equals("https") ? 443 : 80;
                 String host = url.getHost().toLowerCase(Locale.ROOT);
-                boolean plain = url.getPort() < 0 || url.getPort() == usual;
-                return new PublicUrl(scheme, plain ? host : host + ":" + url.getPort());
+                boolean isDefaultPort = url.getPort() < 0 || url.getPort() == defaultPort;
+                return new PublicUrl(scheme, isDefaultPort ? host : host + ":" + url.getPort());
             }
-        } catch (IllegalArgumentException noUrl) {
+        } catch (IllegalArgumentException malformed) {
             // Refused below, like a URL of another kind.
         }
         throw new IllegalArgumentException(
@@ -42,18 +42,18 @@ public record PublicUrl(String scheme, String authority) {
     /// Whether the request's `Host` is that of this address, as most proxies pass it on.
     public boolean isHostOf(HttpServerRequest request) {
         String host = request.getHeader("Host");
-        String usual = scheme.equals("https") ? ":443" : ":80";
+        String defaultPort = scheme.equals("https") ? ":443" : ":80";
         return host != null
-                && (host.equalsIgnoreCase(authority) || host.equalsIgnoreCase(authority + usual));
+                && (host.equalsIgnoreCase(authority) || host.equalsIgnoreCase(authority + defaultPort));
     }
 
     /// Whether a browser sent the request from there, as far as its headers tell.
-    public boolean isOf(HttpServerRequest request) {
+    public boolean isOriginOf(HttpServerRequest request) {
         String origin = request.getHeader("Origin");
         return origin == null ? isHostOf(request) : origin.equals(origin());
     }
 
-    public boolean tls() {
+    public boolean isTls() {
         return scheme.equals("https");
     }
 }

@@ -17,25 +17,25 @@ public record RouteTable<R extends HttpRoute>(List<R> routes) {
     }
 
     /// @param names what stands where the route's path has names, in their order
-    public record Found<R>(R route, List<String> names) {}
+    public record Match<R>(R route, List<String> parameters) {}
 
     /// `null` if there is no such call.
     ///
     /// @param parts decoded, of the request: [PathParts]
-    public @Nullable Found<R> find(HttpMethod method, List<String> parts) {
+    public @Nullable Match<R> find(HttpMethod method, List<String> segments) {
         for (R route : routes) {
-            List<String> names = route.acceptsMethod(method) ? route.match(parts) : null;
-            if (names != null) {
-                return new Found<>(route, names);
+            List<String> parameters = route.acceptsMethod(method) ? route.match(segments) : null;
+            if (parameters != null) {
+                return new Match<>(route, parameters);
             }
         }
         return null;
     }
 
     /// For the header `Allow` of a 405; empty if there is no call with that path.
-    public String methods(List<String> parts) {
+    public String allowedMethods(List<String> segments) {
         return routes.stream()
-                .filter(route -> route.match(parts) != null)
+                .filter(route -> route.match(segments) != null)
                 .map(route -> route.method().name())
                 .distinct()
                 .collect(Collectors.joining(", "));

@@ -33,10 +33,10 @@ public final class WebServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
     private static final long CLOSE_SECONDS = 10;
 
-    private static final int FREE_PORT_TRIES = 5;
+    private static final int FREE_PORT_ATTEMPTS = 5;
 
     /// Characters of a stranger's text in one line of the log.
-    private static final int MAX_LOGGED = 200;
+    private static final int MAX_LOGGED_CHARS = 200;
 
     private final Vertx vertx;
     private final String deployment;
@@ -54,13 +54,13 @@ public final class WebServer implements AutoCloseable {
     public static WebServer start(
             Vertx vertx, int loops, WebServerConfig config, Handler<HttpServerRequest> handler)
             throws PortUnavailableException {
-        Handler<HttpServerRequest> guarded = request -> guarded(request, handler);
+        Handler<HttpServerRequest> safeHandler = request -> handleSafely(request, handler);
         // Several loops share a listener by its number; only one loop alone can leave the choice to
         // the kernel.
-        boolean choose = config.port() == 0 && loops > 1;
+        boolean pickFreePort = config.port() == 0 && loops > 1;
         for (int attempt = 1; ; attempt++) {
-            int port = choose ? freePort(config) : config.port();
-            AtomicInteger bound = new AtomicInteger();
+            int port = pickFreePort ? freePort(config) : config.port();
+            AtomicInteger boundPort = new AtomicInteger();
             HttpServerOptions options = options(config, port);
             try {
                 String deployment =
@@ -68,16 +68,16 @@ public final class WebServer implements AutoCloseable {
                                         () ->
                                                 new Listener(
                                                         options,
-                                                        config.limits().head(),
-                                                        guarded,
-                                                        bound),
+                                                        config.limits().headerTimeout(),
+                                                        safeHandler,
+                                                        boundPort),
                                         new DeploymentOptions().setInstances(loops))
                                 .toCompletionStage()
                                 .toCompletableFuture()
                                 .join();
-                return new WebServer(vertx, deployment, bound.get());
+                return new WebServer(vertx, deployment, boundPort.get());
             } catch (CompletionException failed) {
-                if (!choose || attempt == FREE_PORT_TRIES) {
+                if (!pickFreePort || attempt == FREE_PORT_ATTEMPTS) {
                     Throwable cause = failed.getCause() == null ? failed : failed.getCause();
                     throw unavailable(config, cause);
                 }
@@ -138,7 +138,7 @@ public final class WebServer implements AutoCloseable {
                         .setReuseAddress(true)
                         .setAcceptBacklog(4096)
                         .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
-                        .setIdleTimeout((int) limits.idle().toMillis())
+                        .setIdleTimeout((int) limits.idleTimeout().toMillis())
                         .setMaxInitialLineLength(limits.requestLineBytes())
                         .setMaxHeaderSize(limits.headerBytes())
                         .setHandle100ContinueAutomatically(true)
@@ -157,70 +157,70 @@ public final class WebServer implements AutoCloseable {
         return options;
     }
 
-    private static void guarded(HttpServerRequest request, Handler<HttpServerRequest> handler) {
+    private static void handleSafely(HttpServerRequest request, Handler<HttpServerRequest> handler) {
         try {
             handler.handle(request);
-        } catch (RuntimeException broken) {
-            LOG.error("{} {} could not be answered", request.method(), request.path(), broken);
-            Answers.refuse(request, 500, "");
+        } catch (RuntimeException error) {
+            LOG.error("{} {} could not be answered", request.method(), request.path(), error);
+            HttpResponses.reject(request, 500, "");
         }
     }
 
     /// What the decoder refuses: 414, 431, or 400 for what is no HTTP.
-    private static void invalid(HttpServerRequest request) {
+    private static void onInvalidRequest(HttpServerRequest request) {
         if (LOG.isInfoEnabled()) {
-            Throwable why = request.decoderResult().cause();
+            Throwable cause = request.decoderResult().cause();
             LOG.info(
                     "Refused a request from {} on port {}: {}",
                     request.remoteAddress(),
                     request.localAddress().port(),
-                    why == null
+                    cause == null
                             ? "it cannot be read"
-                            : printable(String.valueOf(why.getMessage())));
+                            : sanitizeForLog(String.valueOf(cause.getMessage())));
         }
         HttpServerRequest.DEFAULT_INVALID_REQUEST_HANDLER.handle(request);
     }
 
     /// A stranger's text must not forge lines of the log, nor fill it.
-    private static String printable(String text) {
+    private static String sanitizeForLog(String text) {
         String clean = text.replaceAll("\\p{Cntrl}", "?");
-        return clean.length() <= MAX_LOGGED ? clean : clean.substring(0, MAX_LOGGED) + "…";
+        return clean.length() <= MAX_LOGGED_CHARS ? clean : clean.substring(0, MAX_LOGGED_CHARS) + "…";
     }
 
     /// The listener's share on one event loop.
     private static final class Listener extends AbstractVerticle {
         private final HttpServerOptions options;
-        private final Duration head;
+        private final Duration headerTimeout;
         private final Handler<HttpServerRequest> handler;
-        private final AtomicInteger bound;
+        private final AtomicInteger boundPort;
 
         Listener(
                 HttpServerOptions options,
-                Duration head,
+                Duration headerTimeout,
                 Handler<HttpServerRequest> handler,
-                AtomicInteger bound) {
+                AtomicInteger boundPort) {
             this.options = options;
-            this.head = head;
+            this.headerTimeout = headerTimeout;
             this.handler = handler;
-            this.bound = bound;
+            this.boundPort = boundPort;
         }
 
         @Override
         public void start(Promise<Void> started) {
             HttpServer server =
                     vertx.createHttpServer(options)
-                            .connectionHandler(this::watch)
-                            .invalidRequestHandler(WebServer::invalid)
+                            .connectionHandler(this::installHeaderTimeout)
+                            .invalidRequestHandler(WebServer::onInvalidRequest)
                             .requestHandler(handler);
             server.listen()
-                    .onSuccess(listening -> bound.set(listening.actualPort()))
+                    .onSuccess(listening -> boundPort.set(listening.actualPort()))
                     .<Void>mapEmpty()
                     .onComplete(started);
         }
 
-        private void watch(HttpConnection connection) {
-            HeadDeadline.watch(
-                    ((ConnectionBase) connection).channelHandlerContext().pipeline(), head);
+        private void installHeaderTimeout(HttpConnection connection) {
+            RequestHeaderTimeout.install(
+                    ((ConnectionBase) connection).channelHandlerContext().pipeline(), headerTimeout);
         }
     }
 }

@@ -5,7 +5,7 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadPort;
-import io.mainstay.head.base.TlsKeys;
+import io.mainstay.head.base.TlsKeyFiles;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,29 +53,29 @@ public record WebServerConfig(
 
     /// One of a node's ports, with a limit of its own.
     public static WebServerConfig of(HeadContext context, HeadPort port, int bodyBytes) {
-        TlsKeys tls = context.tls();
+        TlsKeyFiles tls = context.tls();
         return new WebServerConfig(
                 port.id(),
                 context.host(),
                 port.port(context.settings()),
                 tls == null ? null : tls.certificate(),
                 tls == null ? null : tls.key(),
-                WebLimits.usual().withBodyBytes(bodyBytes));
+                WebLimits.defaults().withBodyBytes(bodyBytes));
     }
 
     /// What a server with this configuration listens on.
     ///
     /// @param bound the port that it got
-    public Endpoint endpoint(int bound) {
-        return new Endpoint(head, tls() ? "https" : "http", host, bound);
+    public Endpoint endpoint(int boundPort) {
+        return new Endpoint(head, isTls() ? "https" : "http", host, boundPort);
     }
 
     /// Without TLS, with the usual limits.
     public static WebServerConfig plain(String head, String host, int port) {
-        return new WebServerConfig(head, host, port, null, null, WebLimits.usual());
+        return new WebServerConfig(head, host, port, null, null, WebLimits.defaults());
     }
 
-    public boolean tls() {
+    public boolean isTls() {
         return certificate != null;
     }
 
@@ -85,19 +85,19 @@ public record WebServerConfig(
     /// @param head request line and headers must be whole within this after their first byte
     /// @param idle a connection without a byte for so long is closed
     public record WebLimits(
-            int requestLineBytes, int headerBytes, int bodyBytes, Duration head, Duration idle) {
+            int requestLineBytes, int headerBytes, int bodyBytes, Duration headerTimeout, Duration idleTimeout) {
 
-        public static WebLimits usual() {
+        public static WebLimits defaults() {
             return new WebLimits(
                     8 << 10, 32 << 10, 1 << 20, Duration.ofSeconds(20), Duration.ofSeconds(120));
         }
 
         public WebLimits withBodyBytes(int bytes) {
-            return new WebLimits(requestLineBytes, headerBytes, bytes, head, idle);
+            return new WebLimits(requestLineBytes, headerBytes, bytes, headerTimeout, idleTimeout);
         }
 
-        public WebLimits withHead(Duration most) {
-            return new WebLimits(requestLineBytes, headerBytes, bodyBytes, most, idle);
+        public WebLimits withHeaderTimeout(Duration timeout) {
+            return new WebLimits(requestLineBytes, headerBytes, bodyBytes, timeout, idleTimeout);
         }
     }
 }

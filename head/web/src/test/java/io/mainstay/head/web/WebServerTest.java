@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Credentials;
+import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.base.Principal;
-import io.mainstay.head.base.Verdict;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.AuthResult;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 
@@ -35,7 +35,7 @@ class WebServerTest {
 
     private static final int BODY_BYTES = 100_000;
 
-    private final Vertx vertx = EventLoops.start(2);
+    private final Vertx vertx = HttpEventLoops.start(2);
     private final HttpClient client = HttpClient.newHttpClient();
 
     @AfterEach
@@ -50,10 +50,10 @@ class WebServerTest {
                 2,
                 WebServerConfig.plain("test", "127.0.0.1", 0),
                 request ->
-                        Bodies.read(
+                        RequestBodyReader.read(
                                 request,
                                 BODY_BYTES,
-                                body -> Answers.text(request, 200, "" + body.length)));
+                                body -> HttpResponses.text(request, 200, "" + body.length)));
     }
 
     private HttpResponse<String> send(WebServer server, HttpRequest.Builder request)
@@ -85,7 +85,7 @@ class WebServerTest {
     }
 
     @Test
-    void aTakenPortIsExplained() throws Exception {
+    void portInUseErrorNamesAddressAndKey() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
             assertThatThrownBy(
@@ -94,7 +94,7 @@ class WebServerTest {
                                             vertx,
                                             2,
                                             WebServerConfig.plain("eureka", "127.0.0.1", port),
-                                            request -> Answers.empty(request, 200)))
+                                            request -> HttpResponses.empty(request, 200)))
                     .isInstanceOf(PortUnavailableException.class)
                     .hasMessageContaining("127.0.0.1:" + port)
                     .hasMessageContaining("eureka.port");
@@ -117,7 +117,7 @@ class WebServerTest {
     }
 
     @Test
-    void aClientThatSendsItsWholeBodyFirstStillReadsTheRefusal() throws Exception {
+    void clientThatSendsItsWholeBodyFirstStillReadsTheError() throws Exception {
         try (WebServer server = echo()) {
             byte[] head =
                     "POST /x HTTP/1.1\r\nHost: a\r\nContent-Length: 8000000\r\n\r\n"
@@ -138,14 +138,14 @@ class WebServerTest {
     }
 
     @Test
-    void gzipIsUnpackedWithinTheLimit() throws Exception {
+    void gzipIsDecompressedWithinTheLimit() throws Exception {
         try (WebServer server = echo()) {
-            byte[] packed = Gzip.pack(new byte[50_000]);
+            byte[] packed = Gzip.compress(new byte[50_000]);
             assertThat(send(server, post(packed).header("Content-Encoding", "gzip")).body())
                     .isEqualTo("50000");
-            byte[] bomb = Gzip.pack(new byte[50_000_000]);
+            byte[] bomb = Gzip.compress(new byte[50_000_000]);
             assertThat(bomb.length).isGreaterThan(BODY_BYTES);
-            byte[] smallBomb = Gzip.pack(new byte[5_000_000]);
+            byte[] smallBomb = Gzip.compress(new byte[5_000_000]);
             assertThat(smallBomb.length).isLessThan(BODY_BYTES);
             assertThat(
                             send(server, post(smallBomb).header("Content-Encoding", "gzip"))
@@ -163,7 +163,7 @@ class WebServerTest {
     }
 
     @Test
-    void longLinesAndHeadersAreRefused() throws Exception {
+    void longLinesAndHeadersAreRejected() throws Exception {
         try (WebServer server = echo()) {
             assertThat(raw(server, "GET /" + "a".repeat(9000) + " HTTP/1.1\r\nHost: x\r\n\r\n"))
                     .contains(" 414 ");
@@ -178,7 +178,7 @@ class WebServerTest {
     }
 
     @Test
-    void aHeadThatTricklesIsRefusedAndOneThatComesInTimeIsNot() throws Exception {
+    void onlyTrickledHeadersTimeOut() throws Exception {
         WebServerConfig usual = WebServerConfig.plain("test", "127.0.0.1", 0);
         WebServerConfig hasty =
                 new WebServerConfig(
@@ -187,26 +187,26 @@ class WebServerTest {
                         0,
                         null,
                         null,
-                        usual.limits().withHead(Duration.ofSeconds(5)));
+                        usual.limits().withHeaderTimeout(Duration.ofSeconds(5)));
         try (WebServer server =
-                        WebServer.start(vertx, 1, hasty, request -> Answers.empty(request, 204));
+                        WebServer.start(vertx, 1, hasty, request -> HttpResponses.empty(request, 204));
                 Socket slow = new Socket(InetAddress.getLoopbackAddress(), server.port());
                 Socket quick = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             byte[] whole = "GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
             quick.setSoTimeout(60_000);
             quick.getOutputStream().write(whole);
-            assertThat(answer(quick)).startsWith("HTTP/1.1 204 ");
+            assertThat(readResponse(quick)).startsWith("HTTP/1.1 204 ");
             slow.setSoTimeout(60_000);
             slow.getOutputStream().write(whole, 0, 5);
             assertThat(new String(slow.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
                     .startsWith("HTTP/1.1 408 ");
             // Older than the bound by now, but between two requests.
             quick.getOutputStream().write(whole);
-            assertThat(answer(quick)).startsWith("HTTP/1.1 204 ");
+            assertThat(readResponse(quick)).startsWith("HTTP/1.1 204 ");
         }
     }
 
-    private static String answer(Socket socket) throws IOException {
+    private static String readResponse(Socket socket) throws IOException {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
             int next = socket.getInputStream().read();
@@ -219,7 +219,7 @@ class WebServerTest {
     }
 
     @Test
-    void aBrokenHandlerGives500AndTheServerGoesOn() throws Exception {
+    void handlerExceptionGives500AndTheServerKeepsRunning() throws Exception {
         try (WebServer server =
                 WebServer.start(
                         vertx,
@@ -235,26 +235,26 @@ class WebServerTest {
         if (request.method().name().equals("POST")) {
             throw new IllegalStateException("a handler that breaks, on purpose");
         }
-        Answers.empty(request, 204);
+        HttpResponses.empty(request, 204);
     }
 
     @Test
-    void credentialsAreCheckedAtOnceOrLater() throws Exception {
-        AuthGate gate = new AuthGate(new OneUser(), "test");
+    void credentialsAreCheckedSynchronouslyOrAsynchronously() throws Exception {
+        HttpAuthGate gate = new HttpAuthGate(new OneUser(), "test");
         try (WebServer server =
                 WebServer.start(
                         vertx,
                         1,
                         WebServerConfig.plain("test", "127.0.0.1", 0),
                         request ->
-                                gate.enter(
+                                gate.authenticate(
                                         request,
                                         principal ->
-                                                Bodies.read(
+                                                RequestBodyReader.read(
                                                         request,
                                                         BODY_BYTES,
                                                         body ->
-                                                                Answers.text(
+                                                                HttpResponses.text(
                                                                         request,
                                                                         200,
                                                                         principal.name()
@@ -289,29 +289,29 @@ class WebServerTest {
         }
 
         @Override
-        public Verdict checkFast(Credentials credentials) {
+        public AuthResult checkFast(AuthCredentials credentials) {
             return switch (credentials) {
-                case Credentials.Basic(String user, String password)
+                case AuthCredentials.Basic(String user, String password)
                         when password.equals("known") ->
-                        new Verdict.Granted(new Principal(user, Role.SERVICE));
-                case Credentials.Basic basic -> new Verdict.Unsure();
-                case Credentials.Bearer _, Credentials.Certificate _ -> new Verdict.Denied();
+                        new AuthResult.Granted(new ClientPrincipal(user, Role.SERVICE));
+                case AuthCredentials.Basic basic -> new AuthResult.NeedsFullCheck();
+                case AuthCredentials.Bearer _, AuthCredentials.Certificate _ -> new AuthResult.Denied();
             };
         }
 
         @Override
-        public void check(Credentials credentials, Consumer<Verdict> done) {
+        public void check(AuthCredentials credentials, Consumer<AuthResult> done) {
             boolean good =
-                    credentials instanceof Credentials.Basic basic
+                    credentials instanceof AuthCredentials.Basic basic
                             && basic.password().equals("slow:x");
             Thread.ofVirtual()
                     .start(
                             () ->
                                     done.accept(
                                             good
-                                                    ? new Verdict.Granted(
-                                                            new Principal("ann", Role.SERVICE))
-                                                    : new Verdict.Denied()));
+                                                    ? new AuthResult.Granted(
+                                                            new ClientPrincipal("ann", Role.SERVICE))
+                                                    : new AuthResult.Denied()));
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.mainstay.head.zookeeper;
 
-import io.mainstay.head.base.ServerCommands;
+import io.mainstay.head.base.ZooKeeperAdminCommands;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /// The commands of ZooKeeper's admin server that say something of a node.
-final class AdminServerCommands implements ServerCommands {
+final class AdminServerCommands implements ZooKeeperAdminCommands {
 
     private static final List<String> NAMES =
             List.of(

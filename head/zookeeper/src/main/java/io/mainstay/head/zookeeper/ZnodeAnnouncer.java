@@ -12,7 +12,7 @@ import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodeTree;
-import io.mainstay.head.base.Announcer;
+import io.mainstay.head.base.AddressAnnouncer;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +23,7 @@ import java.util.List;
 
 /// Keeps an ephemeral znode for this node. Each [#tick] compares the tree with that goal, so a
 /// failed write or an expired session needs no other handling.
-final class ZnodeAnnouncer implements Announcer {
+final class ZnodeAnnouncer implements AddressAnnouncer {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZnodeAnnouncer.class);
 

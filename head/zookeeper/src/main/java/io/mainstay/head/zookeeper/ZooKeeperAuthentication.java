@@ -1,8 +1,8 @@
 package io.mainstay.head.zookeeper;
 
 import io.mainstay.coordination.tree.AclIdentity;
-import io.mainstay.head.base.Credentials;
-import io.mainstay.head.base.Verdict;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.zookeeper.ReplyOrder.PendingRequest;
 import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
 import io.mainstay.head.zookeeper.wire.JuteReader;
@@ -79,9 +79,9 @@ final class ZooKeeperAuthentication {
             respond(xid, scheme, identities.authenticate(scheme, authData), request);
             return;
         }
-        var credentials = new Credentials.Basic(pair.substring(0, colon), pair.substring(colon + 1));
-        Verdict fastResult = head.authenticator().checkFast(credentials);
-        if (fastResult instanceof Verdict.Unsure) {
+        var credentials = new AuthCredentials.Basic(pair.substring(0, colon), pair.substring(colon + 1));
+        AuthResult fastResult = head.authenticator().checkFast(credentials);
+        if (fastResult instanceof AuthResult.NeedsFullCheck) {
             head.authenticator()
                     .check(
                             credentials,
@@ -99,12 +99,12 @@ final class ZooKeeperAuthentication {
     }
 
     /// A pair that is no user's may still be one that access lists name, and clients show all they have in any order: so it is taken and opens nothing.
-    private boolean onAuthResult(Verdict result, byte[] authData) {
+    private boolean onAuthResult(AuthResult result, byte[] authData) {
         switch (result) {
-            case Verdict.Granted(var principal) -> authorizer.logIn(principal);
-            case Verdict.Denied _ ->
+            case AuthResult.Granted(var principal) -> authorizer.logIn(principal);
+            case AuthResult.Denied _ ->
                     LOG.info("{} showed a name and password of no user", connection);
-            case Verdict.Unsure _, Verdict.Unavailable _ -> {
+            case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ -> {
                 // It asks again with its next connection.
                 connection.close();
             }

@@ -1,7 +1,7 @@
 package io.mainstay.head.zookeeper;
 
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.Principal;
+import io.mainstay.head.base.ClientPrincipal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
 final class ZooKeeperAuthorizer {
 
     private final Authenticator authenticator;
-    private @Nullable Principal loggedIn;
+    private @Nullable ClientPrincipal loggedIn;
     private long revision;
 
     ZooKeeperAuthorizer(Authenticator authenticator) {
         this.authenticator = authenticator;
     }
 
-    void logIn(Principal principal) {
+    void logIn(ClientPrincipal principal) {
         loggedIn = principal;
         revision = authenticator.revision();
     }
 
-    private @Nullable Principal currentPrincipal() {
+    private @Nullable ClientPrincipal currentPrincipal() {
         long current = authenticator.revision();
         if (loggedIn != null && revision != current) {
             loggedIn = authenticator.refresh(loggedIn);
@@ -35,7 +35,7 @@ final class ZooKeeperAuthorizer {
         if (!authenticator.isRequired()) {
             return true;
         }
-        Principal principal = currentPrincipal();
+        ClientPrincipal principal = currentPrincipal();
         return principal != null
                 && switch (principal.role()) {
                     case ADMIN, OPERATOR, SERVICE, VIEWER -> true;
@@ -47,7 +47,7 @@ final class ZooKeeperAuthorizer {
         if (!authenticator.isRequired()) {
             return true;
         }
-        Principal principal = currentPrincipal();
+        ClientPrincipal principal = currentPrincipal();
         return principal != null
                 && switch (principal.role()) {
                     case ADMIN, OPERATOR, SERVICE -> true;

@@ -119,7 +119,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         }
         Channel opened = context.channel();
         channel = opened;
-        out = TcpServer.wayOut(context);
+        out = TcpServer.writeContext(context);
         inbox.bind(opened.eventLoop());
         head.coordination().batchWritesPerIteration(opened.eventLoop());
         replies = new ZooKeeperReplyEncoder(opened.alloc());

@@ -16,7 +16,7 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.PortAuthenticator;
-import io.mainstay.head.base.ServerCommands;
+import io.mainstay.head.base.ZooKeeperAdminCommands;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
@@ -166,7 +166,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
         Path saslFile = values.path(SASL_USERS).orElse(null);
         SaslUsers saslUsers = saslFile == null ? SaslUsers.NONE : SaslUsers.read(saslFile);
         ZooKeeperHead base = createHead(context, trees, CoordinationTrees.DEFAULT_TREE, saslUsers);
-        context.services().register(ServerCommands.class, new AdminServerCommands(base.fourLetterCommands().serverStats()));
+        context.services().register(ZooKeeperAdminCommands.class, new AdminServerCommands(base.fourLetterCommands().serverStats()));
         // A client that is silent for longer than any session has none.
         Duration idle = Duration.ofMillis(2L * base.coordination().limits().maxSessionMs());
         TcpServer<ZooKeeperConnection> server =
@@ -178,12 +178,12 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
         List<ZooKeeperHead> all = new ArrayList<>(List.of(base));
         try {
             for (HeadPort port : ports()) {
-                if (port.isOn(values)) {
+                if (port.isEnabled(values)) {
                     endpoints.add(listen(server, port(context, port), base));
                 }
             }
             List<Integer> plain = treePorts(values, TREE_PORTS);
-            List<Integer> secure = TLS.isOn(values) ? treePorts(values, TLS_TREE_PORTS) : List.of();
+            List<Integer> secure = TLS.isEnabled(values) ? treePorts(values, TLS_TREE_PORTS) : List.of();
             for (int i = 0; i < Math.max(plain.size(), secure.size()); i++) {
                 int number = CoordinationTrees.DEFAULT_TREE + 1 + i;
                 ZooKeeperHead additional = createHead(context, trees, number, saslUsers);
@@ -202,7 +202,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
             throw e;
         }
         // Clients that follow the addresses would leave TLS.
-        String advertisedPort = TLS.isOn(values) ? "" : PLAIN.id();
+        String advertisedPort = TLS.isEnabled(values) ? "" : PLAIN.id();
         ConfigZnodeUpdater config =
                 new ConfigZnodeUpdater(
                         base.coordination(), context.services().get(EnsembleMembers.class), advertisedPort);

@@ -57,7 +57,7 @@ class ReadOnlyModeTest {
                         new FourLetterCommands(new ZooKeeperServerStats(coordination, clients, "", Map.of(), Map::of)),
                         SuperUsers.NONE,
                         SaslUsers.NONE,
-                        Authenticator.open(),
+                        Authenticator.allowAll(),
                         readOnlyMode,
                         new SimClock(0));
         new ZooKeeperConnection(head).addHandlers(channel.pipeline());

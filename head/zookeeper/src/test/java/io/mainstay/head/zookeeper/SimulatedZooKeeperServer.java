@@ -60,7 +60,7 @@ final class SimulatedZooKeeperServer {
                         new FourLetterCommands(new ZooKeeperServerStats(coordination, clients, "", Map.of(), Map::of)),
                         SuperUsers.NONE,
                         SaslUsers.NONE,
-                        Authenticator.open(),
+                        Authenticator.allowAll(),
                         readOnlyMode,
                         host.platform().clock());
     }

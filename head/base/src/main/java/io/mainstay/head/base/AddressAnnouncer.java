@@ -1,0 +1,23 @@
+package io.mainstay.head.base;
+
+/// Keeps an address of this node where clients look it up. The head of a discovery protocol offers
+/// the implementation, so that other heads need not depend on its domain.
+public interface AddressAnnouncer extends AutoCloseable {
+
+    /// Creates or renews the entry. Call about once a second, from one thread. Never blocks.
+    void tick();
+
+    /// Removes the entry. If that is lost, the entry expires.
+    @Override
+    void close();
+
+    /// Announces an instance of a service in the default namespace.
+    interface InRegistry {
+        AddressAnnouncer instance(String service, String host, int port);
+    }
+
+    /// Announces an ephemeral znode in the default tree, and creates its parents.
+    interface InZnodeTree {
+        AddressAnnouncer znode(String path);
+    }
+}

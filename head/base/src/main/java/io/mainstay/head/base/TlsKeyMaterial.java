@@ -1,0 +1,201 @@
+package io.mainstay.head.base;
+
+import io.mainstay.platform.OperatorFile;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.CRL;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// What the two files of TLS hold, once they can be used and belong together. Otherwise a client would be the first to notice.
+///
+/// @param chain the first certificate is the server's own
+/// @param key that of the first certificate
+public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
+
+    /// No chain and no key is near it; a device or a log that was named by mistake is not read to its end.
+    private static final int MAX_BYTES = 1 << 20;
+
+    private static final Pattern KEY =
+            Pattern.compile("-----BEGIN ([A-Z ]*)PRIVATE KEY-----([^-]+)-----END");
+
+    public TlsKeyMaterial {
+        chain = List.copyOf(chain);
+    }
+
+    /// @param certificateKey what the configuration calls the first file, for sentences; `keyKey` the second
+    public static TlsKeyMaterial read(String certificateSetting, String keySetting, TlsKeyFiles files)
+            throws InvalidFileException {
+        List<X509Certificate> chain = readCertificates(certificateSetting, files.certificate());
+        PublicKey publicKey = chain.getFirst().getPublicKey();
+        PrivateKey key = key(keySetting, files.key(), publicKey.getAlgorithm());
+        if (!isKeyPair(publicKey, key)) {
+            throw new InvalidFileException(
+                    keySetting,
+                    files.key(),
+                    "is not the key of the certificate " + files.certificate());
+        }
+        return new TlsKeyMaterial(chain, key);
+    }
+
+    /// The certificates of a PEM file, at least one.
+    ///
+    /// @param key of the configuration
+    public static List<X509Certificate> readCertificates(String key, Path file) throws InvalidFileException {
+        byte[] bytes = read(key, file);
+        try {
+            List<X509Certificate> chain =
+                    CertificateFactory.getInstance("X.509")
+                            .generateCertificates(new ByteArrayInputStream(bytes))
+                            .stream()
+                            .map((Certificate one) -> (X509Certificate) one)
+                            .toList();
+            if (!chain.isEmpty()) {
+                return chain;
+            }
+        } catch (GeneralSecurityException malformed) {
+            throw new InvalidFileException(key, file, "holds no PEM certificate", malformed);
+        }
+        throw new InvalidFileException(key, file, "holds no PEM certificate");
+    }
+
+    /// The lists of revoked certificates in a PEM file, at least one; each is signed by one of the authorities.
+    ///
+    /// @param key of the configuration
+    public static List<X509CRL> readCrls(
+            String key, Path file, List<X509Certificate> trustedCas) throws InvalidFileException {
+        byte[] bytes = read(key, file);
+        List<X509CRL> crls;
+        try {
+            crls =
+                    CertificateFactory.getInstance("X.509")
+                            .generateCRLs(new ByteArrayInputStream(bytes))
+                            .stream()
+                            .map((CRL one) -> (X509CRL) one)
+                            .toList();
+        } catch (GeneralSecurityException malformed) {
+            throw new InvalidFileException(key, file, "holds no PEM list of revoked certificates", malformed);
+        }
+        if (crls.isEmpty()) {
+            throw new InvalidFileException(key, file, "holds no PEM list of revoked certificates");
+        }
+        for (X509CRL crl : crls) {
+            if (trustedCas.stream().noneMatch(ca -> hasSigned(ca, crl))) {
+                throw new InvalidFileException(
+                        key,
+                        file,
+                        "holds a list of "
+                                + crl.getIssuerX500Principal()
+                                + ", which is no authority here");
+            }
+        }
+        return crls;
+    }
+
+    private static boolean hasSigned(X509Certificate ca, X509CRL crl) {
+        if (!ca.getSubjectX500Principal().equals(crl.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            crl.verify(ca.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException invalidSignature) {
+            // An earlier key of the same name, or somebody else.
+            return false;
+        }
+    }
+
+    private static PrivateKey key(String name, Path file, String algorithm) throws InvalidFileException {
+        String text = new String(read(name, file), StandardCharsets.ISO_8859_1);
+        Matcher found = KEY.matcher(text);
+        if (!found.find()) {
+            throw new InvalidFileException(name, file, "holds no PEM private key");
+        }
+        if (!found.group(1).isEmpty()) {
+            throw new InvalidFileException(
+                    name,
+                    file,
+                    "holds a key in another form than plain PKCS #8: convert it with 'openssl pkcs8 -topk8 -nocrypt'");
+        }
+        try {
+            byte[] encoded = Base64.getMimeDecoder().decode(found.group(2));
+            return KeyFactory.getInstance(algorithm)
+                    .generatePrivate(new PKCS8EncodedKeySpec(encoded));
+        } catch (IllegalArgumentException | GeneralSecurityException malformed) {
+            throw new InvalidFileException(
+                    name, file, "holds no key for the certificate's " + algorithm, malformed);
+        }
+    }
+
+    /// What one signs the other verifies.
+    private static boolean isKeyPair(PublicKey publicKey, PrivateKey key) {
+        String algorithm =
+                switch (publicKey.getAlgorithm()) {
+                    case "RSA" -> "SHA256withRSA";
+                    case "EC" -> "SHA256withECDSA";
+                    default -> publicKey.getAlgorithm();
+                };
+        try {
+            Signature signature = Signature.getInstance(algorithm);
+            signature.initSign(key);
+            signature.update(new byte[32]);
+            byte[] signed = signature.sign();
+            signature.initVerify(publicKey);
+            signature.update(new byte[32]);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException mismatch) {
+            // Keys of different sizes or curves say it so.
+            return false;
+        }
+    }
+
+    private static byte[] read(String key, Path file) throws InvalidFileException {
+        try {
+            OperatorFile found = new OperatorFile(file);
+            if (found.isDirectory()) {
+                throw new InvalidFileException(key, file, "is a directory");
+            }
+            return found.read(MAX_BYTES);
+        } catch (NoSuchFileException missing) {
+            throw new InvalidFileException(key, file, "does not exist", missing);
+        } catch (AccessDeniedException denied) {
+            throw new InvalidFileException(key, file, "may not be read by this user", denied);
+        } catch (IOException e) {
+            throw new InvalidFileException(key, file, "cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /// Says which file cannot be used, and why.
+    public static final class InvalidFileException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        InvalidFileException(String key, Path file, String reason) {
+            super(formatMessage(key, file, reason));
+        }
+
+        InvalidFileException(String key, Path file, String reason, Throwable cause) {
+            super(formatMessage(key, file, reason), cause);
+        }
+
+        private static String formatMessage(String key, Path file, String reason) {
+            return key + ": the file " + file.toAbsolutePath() + " " + reason;
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.mainstay.head.eureka;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpClosedException;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// HTTP to one peer. A call blocks its thread, which must not be an event loop, until the answer is there, ten seconds at most.
+final class EurekaPeerClient implements AutoCloseable {
+
+    static final String REPLICATION_HEADER = "x-netflix-discovery-replication";
+
+    private static final int CONNECT_TIMEOUT_MS = 2_000;
+    private static final int RESPONSE_TIMEOUT_MS = 10_000;
+    private static final int IDLE_TIMEOUT_SECONDS = 60;
+
+    /// A full registry of 50,000 instances with usual metadata.
+    private static final int MAX_RESPONSE_BYTES = 64 << 20;
+
+    record Response(int status, byte[] body) {}
+
+    private final EurekaPeerUrl url;
+    private final Context loop;
+    private final HttpClient client;
+    private volatile @Nullable CompletableFuture<Response> pendingResponse;
+    private volatile boolean closed;
+
+    EurekaPeerClient(Vertx vertx, EurekaPeerUrl url) {
+        this.url = url;
+        this.loop = vertx.getOrCreateContext();
+        this.client =
+                vertx.createHttpClient(
+                        new HttpClientOptions()
+                                .setSsl(url.tls())
+                                .setConnectTimeout(CONNECT_TIMEOUT_MS)
+                                .setIdleTimeout(IDLE_TIMEOUT_SECONDS)
+                                .setDecompressionSupported(true));
+    }
+
+    Response get(String path) throws IOException, InterruptedException {
+        return call(HttpMethod.GET, path, Buffer.buffer());
+    }
+
+    Response post(String path, byte[] json) throws IOException, InterruptedException {
+        return call(HttpMethod.POST, path, Buffer.buffer(json));
+    }
+
+    /// @throws IOException if there is no whole answer in time
+    /// @throws InterruptedException if the client is closed
+    private Response call(HttpMethod method, String path, Buffer body)
+            throws IOException, InterruptedException {
+        try {
+            return callOnce(method, path, body);
+        } catch (ClosedException staleConnection) {
+            // A peer may close a kept connection just when it is used again. All calls may be
+            // repeated.
+            return callOnce(method, path, body);
+        }
+    }
+
+    /// The connection was closed before the answer.
+    private static final class ClosedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        ClosedException(Throwable cause) {
+            super("the connection was closed", cause);
+        }
+    }
+
+    private Response callOnce(HttpMethod method, String path, Buffer body)
+            throws IOException, InterruptedException {
+        RequestOptions options =
+                new RequestOptions()
+                        .setMethod(method)
+                        .setHost(url.host())
+                        .setPort(url.port())
+                        .setURI(url.path() + path)
+                        .setTimeout(RESPONSE_TIMEOUT_MS)
+                        .putHeader(HttpHeaders.ACCEPT, "application/json")
+                        .putHeader(REPLICATION_HEADER, "true");
+        if (url.authorization() != null) {
+            options.putHeader(HttpHeaders.AUTHORIZATION, url.authorization());
+        }
+        if (method == HttpMethod.POST) {
+            options.putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
+        }
+        CompletableFuture<Response> response = new CompletableFuture<>();
+        pendingResponse = response;
+        if (closed) {
+            throw new InterruptedException("closed");
+        }
+        // All of it on one event loop: a response must have its handlers before its first byte
+        // comes.
+        loop.runOnContext(
+                ignored ->
+                        client.request(options)
+                                .compose(request -> request.send(body))
+                                .compose(EurekaPeerClient::readBody)
+                                .onSuccess(response::complete)
+                                .onFailure(response::completeExceptionally));
+        try {
+            return response.get(CONNECT_TIMEOUT_MS + 2L * RESPONSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException failed) {
+            if (closed) {
+                throw new InterruptedException("closed");
+            }
+            Throwable cause = failed.getCause() == null ? failed : failed.getCause();
+            if (cause instanceof HttpClosedException) {
+                throw new ClosedException(cause);
+            }
+            throw new IOException(String.valueOf(cause.getMessage()), cause);
+        } catch (TimeoutException timeout) {
+            throw new IOException("no answer in time", timeout);
+        }
+    }
+
+    private static Future<Response> readBody(HttpClientResponse response) {
+        Promise<Response> promise = Promise.promise();
+        Buffer bytes = Buffer.buffer();
+        response.exceptionHandler(promise::tryFail);
+        response.handler(
+                chunk -> {
+                    if (bytes.length() + chunk.length() <= MAX_RESPONSE_BYTES) {
+                        bytes.appendBuffer(chunk);
+                    } else if (promise.tryFail("an answer of more than " + MAX_RESPONSE_BYTES)) {
+                        response.request().connection().close();
+                    }
+                });
+        response.endHandler(
+                end -> promise.tryComplete(new Response(response.statusCode(), bytes.getBytes())));
+        return promise.future();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        CompletableFuture<Response> waiting = pendingResponse;
+        if (waiting != null) {
+            waiting.completeExceptionally(new IOException("closed"));
+        }
+        client.close();
+    }
+}

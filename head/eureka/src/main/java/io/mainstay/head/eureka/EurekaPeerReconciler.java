@@ -1,0 +1,162 @@
+package io.mainstay.head.eureka;
+
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.ServiceInstancesView;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+
+/// Compares a peer's registry with ours, at the start and whenever the peer was away: what it has and we do not becomes a copy here, what is
+/// registered here and missing or older there goes to its outbox.
+///
+/// A full fetch may be half a minute old (a Spring Eureka server caches it). So nothing here is ended because of it: an instance that left the
+/// peer meanwhile gets no beats, and its lease ends. Overrides, which no lease ends, are asked for again, one by one where they differ.
+final class EurekaPeerReconciler {
+    private static final Logger LOG = LoggerFactory.getLogger(EurekaPeerReconciler.class);
+
+    /// @param there instances of the peer; `taken` of them were new or newer for us
+    /// @param owed of our own instances are missing or older there
+    record Result(int remoteInstances, int imported, int queued) {}
+
+    private final ServiceRegistry inbound;
+    private final String namespace;
+    private final EurekaPeerClient client;
+    private final EurekaPeerOutbox outbox;
+
+    EurekaPeerReconciler(ServiceRegistry inbound, String namespace, EurekaPeerClient client, EurekaPeerOutbox outbox) {
+        this.inbound = inbound;
+        this.namespace = namespace;
+        this.client = client;
+        this.outbox = outbox;
+    }
+
+    Result run() throws IOException, InterruptedException, InvalidEurekaInputException {
+        EurekaPeerClient.Response response = client.get("apps/");
+        if (response.status() != 200) {
+            throw new IOException("HTTP status " + response.status() + " for a full fetch");
+        }
+        List<InstanceDocument> documents = EurekaPeerCodec.parseApplications(response.body());
+        outbox.cancelExpired(key -> inbound.instance(key).isPresent());
+        Set<InstanceKey> remoteKeys = new HashSet<>();
+        int imported = 0;
+        int queued = 0;
+        for (InstanceDocument document : documents) {
+            try {
+                InstanceRegistration remote = toRegistration(document);
+                remoteKeys.add(remote.key());
+                RegisteredInstance local = inbound.instance(remote.key()).orElse(null);
+                if (shouldImport(local, remote)) {
+                    imported++;
+                    inbound.register(remote, outcome -> {});
+                } else if (local != null) {
+                    queued += reconcileInstance(local, remote) ? 1 : 0;
+                }
+            } catch (InvalidEurekaInputException invalid) {
+                LOG.info("An instance of a peer cannot be taken: {}", invalid.getMessage());
+            }
+        }
+        return new Result(remoteKeys.size(), imported, queued + enqueueMissing(remoteKeys));
+    }
+
+    /// What the peer sent as newer than ours.
+    void adopt(InstanceDocument document) throws InvalidEurekaInputException {
+        InstanceRegistration remote = toRegistration(document);
+        RegisteredInstance local = inbound.instance(remote.key()).orElse(null);
+        ServiceInstanceStatus override = remote.override();
+        if (override != null && local != null && local.override() != override) {
+            inbound.override(remote.key(), override, outcome -> {});
+        }
+        inbound.register(remote, outcome -> {});
+    }
+
+    private InstanceRegistration toRegistration(InstanceDocument document) throws InvalidEurekaInputException {
+        String app = Objects.requireNonNullElse(document.value("app"), "").toUpperCase(Locale.ROOT);
+        return EurekaRegistrationMapper.toRegistration(document, namespace, EurekaNameValidator.validate(app), true);
+    }
+
+    private boolean shouldImport(@Nullable RegisteredInstance local, InstanceRegistration remote) {
+        if (local != null) {
+            return remote.ownerStampMs() > local.ownerStampMs();
+        }
+        EurekaPeerOutbox.Entry pending = outbox.peek(remote.key());
+        // It was cancelled here while the peer was away, unless it began anew there.
+        return pending == null
+                || !pending.has(EurekaPeerOutbox.CANCEL)
+                || remote.ownerStampMs() > pending.stampMs();
+    }
+
+    /// Both have it. Returns whether the peer is to be told of it.
+    private boolean reconcileInstance(RegisteredInstance local, InstanceRegistration remote)
+            throws IOException, InterruptedException, InvalidEurekaInputException {
+        boolean locallyOwned = EurekaRegistrationMapper.isLocallyOwned(local);
+        if (locallyOwned) {
+            outbox.markReplicated(local);
+        }
+        if (local.override() != remote.override()) {
+            reconcileOverride(local, locallyOwned);
+        }
+        boolean older = locallyOwned && remote.ownerStampMs() < local.ownerStampMs();
+        if (older) {
+            outbox.add(local.key(), EurekaPeerOutbox.REGISTER, 0);
+        }
+        return older;
+    }
+
+    /// An override set here while the peer was away goes there. Else the peer's wins for its own instances, and for ours one that is set
+    /// anywhere: what was drained stays drained.
+    private void reconcileOverride(RegisteredInstance local, boolean locallyOwned)
+            throws IOException, InterruptedException, InvalidEurekaInputException {
+        EurekaPeerOutbox.Entry pending = outbox.peek(local.key());
+        if (pending != null && pending.has(EurekaPeerOutbox.STATUS)) {
+            return;
+        }
+        String path =
+                "apps/%s/%s"
+                        .formatted(
+                                PercentCoding.encodeSegment(local.key().service()),
+                                PercentCoding.encodeSegment(local.key().instanceId()));
+        EurekaPeerClient.Response response = client.get(path);
+        if (response.status() != 200) {
+            return;
+        }
+        InstanceDocument document = EurekaJsonReader.readInstance(response.body());
+        ServiceInstanceStatus remote = EurekaRegistrationMapper.override(document);
+        if (remote == local.override()) {
+            return;
+        }
+        if (locallyOwned && local.override() != null) {
+            outbox.add(local.key(), EurekaPeerOutbox.STATUS, 0);
+        } else if (remote != null) {
+            inbound.override(local.key(), remote, outcome -> {});
+        } else {
+            ServiceInstanceStatus status =
+                    EurekaRegistrationMapper.parseStatus(document.value("status"), ServiceInstanceStatus.UNKNOWN);
+            inbound.clearOverride(local.key(), status, outcome -> {});
+        }
+    }
+
+    private int enqueueMissing(Set<InstanceKey> remoteKeys) {
+        int missing = 0;
+        for (ServiceInstancesView service : inbound.view(namespace).services().values()) {
+            for (RegisteredInstance instance : service.instances()) {
+                if (EurekaRegistrationMapper.isLocallyOwned(instance) && !remoteKeys.contains(instance.key())) {
+                    outbox.add(instance.key(), EurekaPeerOutbox.REGISTER, 0);
+                    missing++;
+                }
+            }
+        }
+        return missing;
+    }
+}

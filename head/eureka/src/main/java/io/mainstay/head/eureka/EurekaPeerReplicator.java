@@ -1,0 +1,175 @@
+package io.mainstay.head.eureka;
+
+import io.mainstay.platform.Platform;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ServiceRegistry;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// The way to one peer: compares registries when the peer comes (back), then sends what its outbox holds, in batches.
+///
+/// Everything happens in [#turn()], called on one thread. A peer that fails is tried again after one second, then after twice as long each time
+/// up to five seconds: what registers here is unknown there until then, and one call in five seconds costs nobody anything.
+final class EurekaPeerReplicator {
+    private static final Logger LOG = LoggerFactory.getLogger(EurekaPeerReplicator.class);
+
+    /// Of one batch; each gives two items at most, and a Eureka server sends 250 items.
+    private static final int MAX_BATCH_INSTANCES = 125;
+
+    private static final long INITIAL_BACKOFF_MS = 1_000;
+    private static final long MAX_BACKOFF_MS = 5_000;
+    private static final int EXPIRY_CHECK_TICKS = 10;
+
+    private final EurekaPeerUrl url;
+    private final Platform platform;
+    private final ServiceRegistry inbound;
+    private final EurekaPeerClient client;
+    private final EurekaPeerOutbox outbox;
+    private final EurekaPeerReconciler reconciler;
+    private volatile boolean inSync;
+    private int failures;
+    private long nextRetryNanos;
+    private int ticks;
+
+    EurekaPeerReplicator(
+            EurekaPeerUrl url,
+            Platform platform,
+            ServiceRegistry inbound,
+            String namespace,
+            EurekaPeerClient client,
+            EurekaPeerOutbox outbox) {
+        this.url = url;
+        this.platform = platform;
+        this.inbound = inbound;
+        this.client = client;
+        this.outbox = outbox;
+        this.reconciler = new EurekaPeerReconciler(inbound, namespace, client, outbox);
+        this.nextRetryNanos = platform.clock().nanoTime();
+    }
+
+    /// Whether both registries were compared and nothing failed since.
+    boolean isInSync() {
+        return inSync;
+    }
+
+    void tick() {
+        if (!inSync && platform.clock().nanoTime() - nextRetryNanos < 0) {
+            return;
+        }
+        try {
+            if (!inSync) {
+                EurekaPeerReconciler.Result result = reconciler.run();
+                LOG.info(
+                        "The Eureka server {} has {} instances, {} of them new here; {} of ours are told to it",
+                        url,
+                        result.remoteInstances(),
+                        result.imported(),
+                        result.queued());
+                inSync = true;
+                failures = 0;
+            }
+            if (ticks++ % EXPIRY_CHECK_TICKS == 0) {
+                outbox.cancelExpired(key -> inbound.instance(key).isPresent());
+            }
+            send();
+        } catch (IOException | InvalidEurekaInputException failure) {
+            onFailure(failure);
+        } catch (InterruptedException closed) {
+            LOG.debug("The link to the Eureka server {} is closed", url);
+        }
+    }
+
+    private void onFailure(Exception failure) {
+        if (failures == 0) {
+            LOG.warn(
+                    "The Eureka server {} does not take what changes here and is tried again: {}",
+                    url,
+                    failure.getMessage());
+        }
+        inSync = false;
+        long delayMs = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS << Math.min(failures, 10));
+        delayMs += platform.random().nextLong(delayMs / 4);
+        failures++;
+        nextRetryNanos = platform.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs);
+    }
+
+    private void send() throws IOException, InterruptedException, InvalidEurekaInputException {
+        List<InstanceKey> keys = outbox.keys();
+        for (int from = 0; from < keys.size(); from += MAX_BATCH_INSTANCES) {
+            int to = Math.min(keys.size(), from + MAX_BATCH_INSTANCES);
+            List<OutboundReplicationItem> items = new ArrayList<>();
+            for (InstanceKey key : keys.subList(from, to)) {
+                EurekaPeerOutbox.Entry entry = outbox.take(key);
+                if (entry != null) {
+                    items.addAll(OutboundReplicationItem.of(key, inbound.instance(key).orElse(null), entry));
+                }
+            }
+            if (!items.isEmpty()) {
+                send(items);
+            }
+        }
+    }
+
+    private void send(List<OutboundReplicationItem> items)
+            throws IOException, InterruptedException, InvalidEurekaInputException {
+        boolean responded = false;
+        try {
+            EurekaPeerClient.Response response = client.post("peerreplication/batch/", EurekaPeerCodec.encodeBatch(items));
+            if (response.status() != 200) {
+                throw new IOException("HTTP status " + response.status() + " for a batch");
+            }
+            List<EurekaPeerCodec.ItemResult> results = EurekaPeerCodec.parseResults(response.body());
+            if (results.size() != items.size()) {
+                throw new IOException(
+                        "%d answers to %d items".formatted(results.size(), items.size()));
+            }
+            responded = true;
+            for (int i = 0; i < items.size(); i++) {
+                onItemResult(items.get(i), results.get(i));
+            }
+        } finally {
+            if (!responded) {
+                items.forEach(item -> outbox.requeue(item.key(), item.entry()));
+            }
+        }
+    }
+
+    private void onItemResult(OutboundReplicationItem item, EurekaPeerCodec.ItemResult response) {
+        RegisteredInstance instance = item.instance();
+        if (instance == null) {
+            if (response.status() < 300 || response.status() == 404) {
+                outbox.unmarkReplicated(item.key());
+            }
+        } else if (response.status() < 300) {
+            if (EurekaRegistrationMapper.isLocallyOwned(instance)) {
+                outbox.markReplicated(instance);
+            }
+        } else if (response.status() == 404) {
+            if (!item.entry().has(EurekaPeerOutbox.REGISTER)) {
+                outbox.add(item.key(), EurekaPeerOutbox.REGISTER, 0);
+            }
+        } else if (response.entity() != null) {
+            try {
+                reconciler.adopt(response.entity());
+            } catch (InvalidEurekaInputException invalid) {
+                LOG.info("{} sent {} that cannot be taken: {}", url, item.key(), invalid.getMessage());
+            }
+        } else if (response.status() == 503) {
+            outbox.requeue(item.key(), item.entry());
+        } else {
+            LOG.info(
+                    "{} answered {} to a {} of {}",
+                    url,
+                    response.status(),
+                    item.action(),
+                    item.key());
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.mainstay.head.eureka;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Locale;
+
+/// Service URL of an existing Eureka server, as its clients write it: `http://user:password@host:8761/eureka/`.
+///
+/// @param path ends with a slash
+/// @param authorization value of the header, `null` without credentials
+record EurekaPeerUrl(boolean tls, String host, int port, String path, @Nullable String authorization) {
+
+    /// @throws IllegalArgumentException with a sentence that holds no credentials
+    static EurekaPeerUrl parse(String url) {
+        URI uri;
+        try {
+            uri = new URI(url.strip());
+        } catch (URISyntaxException holdsCredentials) {
+            throw new IllegalArgumentException(errorMessage("it is not a URL"));
+        }
+        String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
+        if (!scheme.equals("http") && !scheme.equals("https")) {
+            throw new IllegalArgumentException(errorMessage("it begins with neither http nor https"));
+        }
+        if (uri.getHost() == null) {
+            throw new IllegalArgumentException(errorMessage("it names no host"));
+        }
+        boolean tls = scheme.equals("https");
+        int defaultPort = tls ? 443 : 80;
+        String path = uri.getRawPath() == null ? "" : uri.getRawPath();
+        String user = uri.getUserInfo();
+        return new EurekaPeerUrl(
+                tls,
+                uri.getHost(),
+                uri.getPort() < 0 ? defaultPort : uri.getPort(),
+                path.endsWith("/") ? path : path + "/",
+                user == null ? null : basicAuthHeader(user));
+    }
+
+    private static String errorMessage(String reason) {
+        return "eureka.peers holds a URL that cannot be used: "
+                + reason
+                + "; an example is http://user:password@host:8761/eureka/";
+    }
+
+    private static String basicAuthHeader(String user) {
+        byte[] bytes = user.getBytes(StandardCharsets.UTF_8);
+        return "Basic " + Base64.getEncoder().encodeToString(bytes);
+    }
+
+    /// For logs: without credentials.
+    @Override
+    public String toString() {
+        return (tls ? "https://" : "http://") + host + ":" + port + path;
+    }
+}

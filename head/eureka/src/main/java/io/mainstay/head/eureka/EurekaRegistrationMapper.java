@@ -1,0 +1,203 @@
+package io.mainstay.head.eureka;
+
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.InstanceRegistration;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Locale;
+import java.util.TreeMap;
+
+/// From a client's document to a registration. The checks and their sentences are those of Netflix's server, in its order.
+///
+/// What only Eureka knows goes into the attributes under `eureka.` and its name; [InstanceFields] finds it there.
+final class EurekaRegistrationMapper {
+
+    static final String ATTRIBUTE_PREFIX = "eureka.";
+    static final String DATA_CENTER_METADATA = "eureka.dataCenterInfo.metadata.";
+
+    /// Marks an instance that is registered at a peer; it is here as a copy, and the peer is not told of it.
+    static final String REPLICATED_ATTRIBUTE = "eureka.copy";
+
+    /// Netflix's defaults for a client that names no port.
+    private static final int DEFAULT_PORT = 7001;
+
+    private static final int DEFAULT_SECURE_PORT = 7002;
+    private static final int DEFAULT_RENEWAL_SECONDS = 30;
+    private static final int DEFAULT_DURATION_SECONDS = 90;
+    private static final int DEFAULT_WEIGHT = 100;
+
+    private static final String[] ATTRIBUTES = {
+        "appGroupName",
+        "sid",
+        "countryId",
+        "dataCenterInfo.@class",
+        "dataCenterInfo.name",
+        "homePageUrl",
+        "statusPageUrl",
+        "healthCheckUrl",
+        "secureHealthCheckUrl",
+        "isCoordinatingDiscoveryServer",
+        "asgName"
+    };
+
+    private EurekaRegistrationMapper() {}
+
+    /// @param app service name of the path, in upper case
+    /// @param copy whether a peer sent it rather than its owner
+    static InstanceRegistration toRegistration(
+            InstanceDocument document, String namespace, String app, boolean replicated)
+            throws InvalidEurekaInputException {
+        String host = stringOrEmpty(document, "hostName");
+        String id = id(document, host);
+        require(!id.isBlank(), "Missing instanceId");
+        require(!host.isBlank(), "Missing hostname");
+        String ip = stringOrEmpty(document, "ipAddr");
+        require(!ip.isBlank(), "Missing ip address");
+        String name = stringOrEmpty(document, "app").toUpperCase(Locale.ROOT);
+        require(!name.isBlank(), "Missing appName");
+        require(
+                name.equals(app),
+                "Mismatched appName, expecting %s but was %s".formatted(app, name));
+        require(document.hasDataCenter(), "Missing dataCenterInfo");
+        require(!stringOrEmpty(document, "dataCenterInfo.name").isBlank(), "Missing dataCenterInfo Name");
+        EurekaNameValidator.validate(id);
+        String zone = document.metadata().get("zone");
+        return new InstanceRegistration(
+                new InstanceKey(namespace, app, id),
+                id,
+                host,
+                ip,
+                endpoint(document, "port", DEFAULT_PORT, true),
+                endpoint(document, "securePort", DEFAULT_SECURE_PORT, false),
+                stringOrEmpty(document, "vipAddress"),
+                stringOrEmpty(document, "secureVipAddress"),
+                zone == null ? "" : zone,
+                DEFAULT_WEIGHT,
+                new TreeMap<>(),
+                document.metadata(),
+                attributes(document, replicated),
+                parseStatus(document.value("status"), ServiceInstanceStatus.UP),
+                override(document),
+                lease(document),
+                number(document, "lastDirtyTimestamp", 0));
+    }
+
+    /// Netflix's server leaves the status as it is where an owner whose instance is UP or OUT_OF_SERVICE registers it again as either: that is
+    /// for operators to change, with an override. A copy is taken as the peer has it.
+    static InstanceRegistration keepExistingStatus(InstanceRegistration r, @Nullable RegisteredInstance existing) {
+        if (existing == null
+                || existing.override() != null
+                || r.override() != null
+                || !isUpOrOutOfService(existing.status())
+                || !isUpOrOutOfService(r.declared())
+                || existing.status() == r.declared()) {
+            return r;
+        }
+        return r.withDeclared(existing.status());
+    }
+
+    private static boolean isUpOrOutOfService(ServiceInstanceStatus status) {
+        return status == ServiceInstanceStatus.UP || status == ServiceInstanceStatus.OUT_OF_SERVICE;
+    }
+
+    /// As Eureka reads a status: unknown words mean UNKNOWN.
+    static ServiceInstanceStatus parseStatus(@Nullable String value, ServiceInstanceStatus defaultValue) {
+        if (value == null || value.isBlank()) {
+            return defaultValue;
+        }
+        for (ServiceInstanceStatus status : ServiceInstanceStatus.values()) {
+            if (status.name().equalsIgnoreCase(value.strip())) {
+                return status;
+            }
+        }
+        return ServiceInstanceStatus.UNKNOWN;
+    }
+
+    /// Without an id of its own an instance is named by its data centre, then by its host.
+    private static String id(InstanceDocument document, String host) {
+        String id = stringOrEmpty(document, "instanceId");
+        if (!id.isBlank()) {
+            return id;
+        }
+        String amazon = document.dataCenterMetadata().get("instance-id");
+        return amazon == null || amazon.isBlank() ? host : amazon;
+    }
+
+    private static Endpoint endpoint(
+            InstanceDocument document, String name, int defaultPort, boolean defaultEnabled)
+            throws InvalidEurekaInputException {
+        long port = number(document, name + ".$", defaultPort);
+        require(
+                port >= 0 && port <= 65_535,
+                "%s is %d; allowed are 0 to 65535".formatted(name, port));
+        String enabled = document.value(name + ".@enabled");
+        return new Endpoint(
+                (int) port, enabled == null ? defaultEnabled : Boolean.parseBoolean(enabled));
+    }
+
+    /// Nonsense is brought into the range that the registry takes, as Netflix's server takes it, too.
+    private static LeaseTerms lease(InstanceDocument document) throws InvalidEurekaInputException {
+        long interval = number(document, "leaseInfo.renewalIntervalInSecs", 0);
+        long duration = number(document, "leaseInfo.durationInSecs", 0);
+        interval = Math.clamp(interval <= 0 ? DEFAULT_RENEWAL_SECONDS : interval, 1, 3_600);
+        duration = duration <= 0 ? DEFAULT_DURATION_SECONDS : duration;
+        duration = Math.clamp(duration, interval, 86_400);
+        return new LeaseTerms((int) interval * 1_000, (int) duration * 1_000);
+    }
+
+    /// Whether this instance was registered here, not at a peer.
+    static boolean isLocallyOwned(RegisteredInstance instance) {
+        return !instance.attributes().containsKey(REPLICATED_ATTRIBUTE);
+    }
+
+    /// No status, or UNKNOWN, is no override.
+    static @Nullable ServiceInstanceStatus override(InstanceDocument document) {
+        ServiceInstanceStatus override = parseStatus(document.value("overriddenStatus"), ServiceInstanceStatus.UNKNOWN);
+        return override == ServiceInstanceStatus.UNKNOWN ? null : override;
+    }
+
+    private static TreeMap<String, String> attributes(InstanceDocument document, boolean replicated) {
+        TreeMap<String, String> attributes = new TreeMap<>();
+        if (replicated) {
+            attributes.put(REPLICATED_ATTRIBUTE, "true");
+        }
+        for (String name : ATTRIBUTES) {
+            String value = document.value(name);
+            if (value != null) {
+                attributes.put(ATTRIBUTE_PREFIX + name, value);
+            }
+        }
+        document.dataCenterMetadata()
+                .forEach((key, value) -> attributes.put(DATA_CENTER_METADATA + key, value));
+        return attributes;
+    }
+
+    private static String stringOrEmpty(InstanceDocument document, String path) {
+        String value = document.value(path);
+        return value == null ? "" : value;
+    }
+
+    private static long number(InstanceDocument document, String path, long defaultValue)
+            throws InvalidEurekaInputException {
+        String value = document.value(path);
+        if (value == null || value.isBlank()) {
+            return defaultValue;
+        }
+        try {
+            return Long.parseLong(value.strip());
+        } catch (NumberFormatException malformed) {
+            throw new InvalidEurekaInputException("%s is not a whole number.".formatted(path), malformed);
+        }
+    }
+
+    private static void require(boolean condition, String message) throws InvalidEurekaInputException {
+        if (!condition) {
+            throw new InvalidEurekaInputException(message);
+        }
+    }
+}

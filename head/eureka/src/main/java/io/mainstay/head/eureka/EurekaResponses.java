@@ -1,0 +1,67 @@
+package io.mainstay.head.eureka;
+
+import io.mainstay.head.web.HttpResponses;
+import io.mainstay.registry.api.ChangeOutcome;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+
+/// The one table from outcomes to Eureka's status codes, and the sending of documents.
+final class EurekaResponses {
+
+    /// Smaller bodies grow when they are packed, or gain nothing.
+    private static final int MIN_GZIP_BYTES = 256;
+
+    private static final CharSequence GZIP = HttpHeaders.createOptimized("gzip");
+
+    private EurekaResponses() {}
+
+    /// The status of a change; `done` is what success is called for this call (204 for a registration, 200 otherwise).
+    static int status(ChangeOutcome outcome, int successStatus) {
+        return switch (outcome) {
+            case ChangeOutcome.Done ignored -> successStatus;
+            case ChangeOutcome.NotFound ignored -> 404;
+            case ChangeOutcome.Unknown ignored -> 503;
+            case ChangeOutcome.Rejected rejected ->
+                    switch (rejected.reason()) {
+                        case INVALID -> 400;
+                        // Netflix's server keeps the newer registration and calls that success.
+                        case STALE -> successStatus;
+                        case LIMIT, UNAVAILABLE -> 503;
+                    };
+        };
+    }
+
+    static void sendOutcome(HttpServerRequest request, ChangeOutcome outcome, int successStatus) {
+        int status = status(outcome, successStatus);
+        if (status != successStatus && outcome instanceof ChangeOutcome.Rejected rejected) {
+            sendError(request, status, rejected.message());
+        } else {
+            HttpResponses.empty(request, status);
+        }
+    }
+
+    /// Says no, and why to somebody who takes text: Spring's clients ask for JSON and log an error of its form for whatever else comes, many times
+    /// over.
+    static void sendError(HttpServerRequest request, int status, String message) {
+        String accept = request.headers().get(HttpHeaders.ACCEPT);
+        boolean acceptsText = accept == null || accept.contains("*/*") || accept.contains("text/");
+        HttpResponses.reject(request, status, acceptsText ? message : "");
+    }
+
+    static void sendDocument(HttpServerRequest request, EurekaFormat format, EurekaResponseBody body) {
+        var response = request.response();
+        if (response.ended()) {
+            return;
+        }
+        response.putHeader(HttpHeaders.CONTENT_TYPE, format.contentType);
+        if (body.size() >= MIN_GZIP_BYTES && acceptsGzip(request)) {
+            response.putHeader(HttpHeaders.CONTENT_ENCODING, GZIP).end(body.gzipped());
+        } else {
+            response.end(body.plain());
+        }
+    }
+
+    static boolean acceptsGzip(HttpServerRequest request) {
+        return EurekaFormat.headerContains(request.headers().get(HttpHeaders.ACCEPT_ENCODING), "gzip");
+    }
+}

@@ -1,0 +1,195 @@
+package io.mainstay.head.eureka;
+
+import io.mainstay.head.eureka.EurekaDocumentWriter.EncodedInstance;
+import io.mainstay.head.web.SocketAddresses;
+import io.mainstay.head.web.HttpResponses;
+import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.RegistryView.Kind;
+import io.mainstay.registry.api.RenewOutcome;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// What clients tell: registrations, beats, cancellations, statuses, metadata. An answer of success means durable.
+final class EurekaWriteHandler {
+
+    private final EurekaPeerBridge peers;
+    private final ServiceRegistry registry;
+
+    EurekaWriteHandler(EurekaPeerBridge peers) {
+        this.peers = peers;
+        this.registry = peers.outbound();
+    }
+
+    /// What a peer sends by single calls is not told to peers, as what it sends in batches.
+    private ServiceRegistry registryFor(HttpServerRequest request, String namespace) {
+        return isReplication(request, namespace) ? peers.inbound() : registry;
+    }
+
+    /// Peers have to do with `default` only.
+    private static boolean isReplication(HttpServerRequest request, String namespace) {
+        return "true".equalsIgnoreCase(request.headers().get(EurekaPeerClient.REPLICATION_HEADER))
+                && namespace.equals(InstanceKey.DEFAULT_NAMESPACE);
+    }
+
+    /// A peer speaks for instances elsewhere.
+    private static ClientOrigin origin(HttpServerRequest request, String namespace) {
+        return isReplication(request, namespace)
+                ? ClientOrigin.UNKNOWN
+                : ClientOrigin.of(
+                        SocketAddresses.ip(request.remoteAddress()),
+                        SocketAddresses.ip(request.localAddress()));
+    }
+
+    /// `POST apps/{app}`. Clients take nothing but 204 for success.
+    void register(HttpServerRequest request, String namespace, String app, byte[] body)
+            throws InvalidEurekaInputException {
+        InstanceDocument document =
+                isXml(request.headers().get(HttpHeaders.CONTENT_TYPE), body)
+                        ? EurekaXmlReader.readInstance(body)
+                        : EurekaJsonReader.readInstance(body);
+        InstanceRegistration registration =
+                EurekaRegistrationMapper.toRegistration(
+                        document, namespace, app, isReplication(request, namespace));
+        if (!isReplication(request, namespace)) {
+            RegisteredInstance existing = registry.instance(registration.key()).orElse(null);
+            registration = EurekaRegistrationMapper.keepExistingStatus(registration, existing);
+        }
+        registryFor(request, namespace)
+                .register(registration, origin(request, namespace), respondOnLoop(request, 204));
+    }
+
+    /// `PUT apps/{app}/{id}`: a beat. 404 makes the client register again at once; a peer whose registration is older than ours gets 409 and
+    /// ours.
+    void renew(HttpServerRequest request, InstanceKey key) throws InvalidEurekaInputException {
+        long dirtyTimestamp = parseTimestamp(PercentCoding.firstQueryValue(request.query(), "lastDirtyTimestamp"));
+        Optional<RegisteredInstance> newer =
+                isReplication(request, key.namespace()) ? findNewer(key, dirtyTimestamp) : Optional.empty();
+        int status =
+                renew(
+                        registryFor(request, key.namespace()),
+                        key,
+                        dirtyTimestamp,
+                        origin(request, key.namespace()));
+        if (status == 200 && newer.isPresent()) {
+            EurekaFormat format = EurekaFormat.negotiate(request.headers());
+            EncodedInstance part = new EncodedInstance(format.encode(newer.get()), Kind.ADDED);
+            request.response().setStatusCode(409);
+            EurekaResponses.sendDocument(request, format, new EurekaResponseBody(EurekaDocumentWriter.instance(format, part)));
+        } else {
+            HttpResponses.empty(request, status);
+        }
+    }
+
+    /// The registration that is held if it is newer than the one that a peer's beat tells of.
+    Optional<RegisteredInstance> findNewer(InstanceKey key, long dirtyTimestamp) {
+        return registry.instance(key).filter(local -> dirtyTimestamp > 0 && local.ownerStampMs() > dirtyTimestamp);
+    }
+
+    /// The status of a beat. As with Netflix's server an instance whose status nobody knows (its override was removed without a word on what it
+    /// is now) must say it again.
+    int renew(ServiceRegistry registry, InstanceKey key, long dirtyTimestamp, ClientOrigin origin) {
+        if (registry.renew(key, dirtyTimestamp, origin) != RenewOutcome.RENEWED) {
+            return 404;
+        }
+        Optional<RegisteredInstance> instance = registry.instance(key);
+        return instance.isPresent() && instance.get().status() == ServiceInstanceStatus.UNKNOWN
+                ? 404
+                : 200;
+    }
+
+    /// `DELETE apps/{app}/{id}`
+    void cancel(HttpServerRequest request, InstanceKey key) {
+        registryFor(request, key.namespace()).cancel(key, respondOnLoop(request, 200));
+    }
+
+    /// `PUT apps/{app}/{id}/status?value=`; Netflix's server answers 500 to a word that it does not know, of an instance that it
+    /// knows.
+    void override(HttpServerRequest request, InstanceKey key) throws InvalidEurekaInputException {
+        String value = PercentCoding.firstQueryValue(request.query(), "value");
+        ServiceInstanceStatus status = parseStatus(value);
+        if (status == null) {
+            HttpResponses.empty(request, registry.instance(key).isPresent() ? 500 : 404);
+        } else {
+            registryFor(request, key.namespace()).override(key, status, respondOnLoop(request, 200));
+        }
+    }
+
+    /// `DELETE apps/{app}/{id}/status[?value=]`: without a value the status becomes UNKNOWN, and the client's next beat gets 404.
+    void clearOverride(HttpServerRequest request, InstanceKey key) throws InvalidEurekaInputException {
+        String value = PercentCoding.firstQueryValue(request.query(), "value");
+        ServiceInstanceStatus status = value == null ? ServiceInstanceStatus.UNKNOWN : parseStatus(value);
+        if (status == null) {
+            HttpResponses.empty(request, registry.instance(key).isPresent() ? 500 : 404);
+        } else {
+            registryFor(request, key.namespace()).clearOverride(key, status, respondOnLoop(request, 200));
+        }
+    }
+
+    /// `PUT apps/{app}/{id}/metadata?key=value&…`
+    void putMetadata(HttpServerRequest request, InstanceKey key) throws InvalidEurekaInputException {
+        TreeMap<String, String> entries = PercentCoding.queryParameters(request.query());
+        if (entries.isEmpty()) {
+            HttpResponses.empty(request, registry.instance(key).isPresent() ? 200 : 404);
+        } else {
+            registryFor(request, key.namespace()).putMetadata(key, entries, respondOnLoop(request, 200));
+        }
+    }
+
+    static long parseTimestamp(@Nullable String text) {
+        if (text == null) {
+            return 0;
+        }
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException notANumber) {
+            // Clients send "null" where they have no stamp.
+            return 0;
+        }
+    }
+
+    static @Nullable ServiceInstanceStatus parseStatus(@Nullable String name) {
+        for (ServiceInstanceStatus status : ServiceInstanceStatus.values()) {
+            if (status.name().equals(name)) {
+                return status;
+            }
+        }
+        return null;
+    }
+
+    /// Outcomes come on the registry's threads; answers are written on the connection's loop.
+    private static Consumer<ChangeOutcome> respondOnLoop(HttpServerRequest request, int successStatus) {
+        Context loop = Vertx.currentContext();
+        return outcome ->
+                loop.runOnContext(ignored -> EurekaResponses.sendOutcome(request, outcome, successStatus));
+    }
+
+    private static boolean isXml(@Nullable String contentType, byte[] body) {
+        if (contentType != null) {
+            String type = contentType.toLowerCase(Locale.ROOT);
+            if (type.contains("json") || type.contains("xml")) {
+                return type.contains("xml");
+            }
+        }
+        for (byte b : body) {
+            if (!Character.isWhitespace(b)) {
+                return b == '<';
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,53 @@
+package io.mainstay.head.eureka;
+
+import io.mainstay.common.Check;
+import io.mainstay.platform.Clock;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// The caches of all forms of one namespace. A form that nobody has read for a minute holds nothing.
+final class NamespaceResponseCaches {
+
+    private static final long IDLE_TIMEOUT_NANOS = 60_000_000_000L;
+
+    private static final class Slot {
+        private final EurekaResponseCache cache;
+        private final AtomicLong lastReadNanos = new AtomicLong();
+
+        Slot(EurekaFormat format) {
+            this.cache = new EurekaResponseCache(format);
+        }
+    }
+
+    private final Clock clock;
+
+    /// By the form's ordinal.
+    private final List<Slot> slots;
+
+    NamespaceResponseCaches(Clock clock) {
+        this.clock = clock;
+        this.slots = Arrays.stream(EurekaFormat.values()).map(Slot::new).toList();
+    }
+
+    EurekaResponseCache of(EurekaFormat format) {
+        Slot slot = Check.present(slots.get(format.ordinal()), "no slot for the form %s", format);
+        slot.lastReadNanos.set(clock.nanoTime());
+        return slot.cache;
+    }
+
+    /// Called now and then. True if nothing is left.
+    boolean evictIdle() {
+        long now = clock.nanoTime();
+        boolean empty = true;
+        for (Slot slot : slots) {
+            if (now - slot.lastReadNanos.get() > IDLE_TIMEOUT_NANOS) {
+                slot.cache.clear();
+            } else {
+                empty = false;
+            }
+        }
+        return empty;
+    }
+}

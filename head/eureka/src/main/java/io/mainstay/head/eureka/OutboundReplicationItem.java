@@ -1,0 +1,64 @@
+package io.mainstay.head.eureka;
+
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/// One item of a batch that goes to a peer.
+///
+/// @param instance as it is now; `null` of a cancellation
+/// @param status what it is to become, or what it is
+/// @param entry what the item came from
+record OutboundReplicationItem(
+        InstanceKey key,
+        Action action,
+        @Nullable RegisteredInstance instance,
+        ServiceInstanceStatus status,
+        EurekaPeerOutbox.Entry entry) {
+
+    /// The words of the protocol.
+    enum Action {
+        Heartbeat,
+        Register,
+        Cancel,
+        StatusUpdate,
+        DeleteStatusOverride
+    }
+
+    /// Two at most. The override goes first: the registration after it carries the status that came out of both.
+    static List<OutboundReplicationItem> of(InstanceKey key, @Nullable RegisteredInstance instance, EurekaPeerOutbox.Entry entry) {
+        if (entry.has(EurekaPeerOutbox.CANCEL)) {
+            return List.of(new OutboundReplicationItem(key, Action.Cancel, null, ServiceInstanceStatus.UNKNOWN, entry));
+        }
+        if (instance == null) {
+            return List.of();
+        }
+        OutboundReplicationItem last =
+                new OutboundReplicationItem(
+                        key,
+                        entry.has(EurekaPeerOutbox.REGISTER) ? Action.Register : Action.Heartbeat,
+                        instance,
+                        instance.status(),
+                        entry);
+        if (!entry.has(EurekaPeerOutbox.STATUS)) {
+            return List.of(last);
+        }
+        ServiceInstanceStatus override = instance.override();
+        OutboundReplicationItem status =
+                override == null
+                        ? new OutboundReplicationItem(
+                                key,
+                                Action.DeleteStatusOverride,
+                                instance,
+                                instance.status(),
+                                entry)
+                        : new OutboundReplicationItem(key, Action.StatusUpdate, instance, override, entry);
+        return entry.has(EurekaPeerOutbox.REGISTER | EurekaPeerOutbox.HEARTBEAT)
+                ? List.of(status, last)
+                : List.of(status);
+    }
+}

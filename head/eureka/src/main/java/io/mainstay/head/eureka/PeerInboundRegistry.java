@@ -1,0 +1,33 @@
+package io.mainstay.head.eureka;
+
+import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceRegistry;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The registry as peers change it: nothing goes back to them, and what is overtaken is not told any more.
+final class PeerInboundRegistry extends ForwardingRegistry {
+
+    private final List<EurekaPeerOutbox> outboxes;
+
+    PeerInboundRegistry(ServiceRegistry registry, List<EurekaPeerOutbox> outboxes) {
+        super(registry);
+        this.outboxes = outboxes;
+    }
+
+    @Override
+    public void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+        outboxes.forEach(outbox -> outbox.onPeerRegistered(registration.key()));
+        super.register(registration, origin, done);
+    }
+
+    @Override
+    public void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
+        outboxes.forEach(outbox -> outbox.onPeerCancelled(key));
+        super.cancel(key, done);
+    }
+}

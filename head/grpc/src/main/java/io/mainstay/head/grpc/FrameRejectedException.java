@@ -1,0 +1,20 @@
+package io.mainstay.head.grpc;
+
+import io.grpc.Status;
+
+/// A frame that ends its stream.
+final class FrameRejectedException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final transient Status status;
+
+    /// @param sentence what was wrong and what is allowed
+    FrameRejectedException(Status code, String message) {
+        super(message);
+        this.status = code.withDescription(message);
+    }
+
+    Status status() {
+        return status;
+    }
+}

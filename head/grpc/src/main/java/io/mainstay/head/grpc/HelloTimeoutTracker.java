@@ -1,0 +1,36 @@
+package io.mainstay.head.grpc;
+
+import io.mainstay.platform.Clock;
+
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Streams that have not said hello. Thread-safe.
+final class HelloTimeoutTracker {
+
+    private final Clock clock;
+    private final ConcurrentHashMap<RegistryStream, Long> openedAt = new ConcurrentHashMap<>();
+
+    HelloTimeoutTracker(Clock clock) {
+        this.clock = clock;
+    }
+
+    void add(RegistryStream stream) {
+        openedAt.put(stream, clock.nanoTime());
+    }
+
+    void remove(RegistryStream stream) {
+        openedAt.remove(stream);
+    }
+
+    /// Ends those that took too long.
+    void tick() {
+        long now = clock.nanoTime();
+        openedAt.forEach(
+                (stream, opened) -> {
+                    if (now - opened > GrpcLimits.HELLO_TIMEOUT_MS * 1_000_000L
+                            && openedAt.remove(stream, opened)) {
+                        stream.onHelloTimeout();
+                    }
+                });
+    }
+}

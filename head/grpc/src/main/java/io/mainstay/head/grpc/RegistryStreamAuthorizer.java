@@ -1,0 +1,93 @@
+package io.mainstay.head.grpc;
+
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.GuestRule;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.AuthResult;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.SocketAddress;
+import java.util.function.Consumer;
+
+/// Whether the credentials of one stream are good, asked when it says hello and again when users have changed since. It keeps
+/// the credentials, because a password that was changed can be told by asking only.
+final class RegistryStreamAuthorizer {
+
+    private final Authenticator authenticator;
+    private final @Nullable AuthCredentials credentials;
+    private final @Nullable SocketAddress remote;
+
+    /// The users' revision that the last verdict is of.
+    private volatile long checkedRevision;
+
+    private volatile boolean checking;
+
+    RegistryStreamAuthorizer(
+            Authenticator authenticator,
+            @Nullable AuthCredentials credentials,
+            @Nullable SocketAddress remote) {
+        this.remote = remote;
+        this.authenticator = authenticator;
+        this.credentials = credentials;
+    }
+
+    static boolean mayRegister(ClientPrincipal principal) {
+        return switch (principal.role()) {
+            case ADMIN, OPERATOR, SERVICE -> true;
+            case VIEWER, CLIENT -> false;
+        };
+    }
+
+    /// Whether the stream is somebody's business at all.
+    static boolean mayConnect(ClientPrincipal principal) {
+        return switch (principal.role()) {
+            case ADMIN, OPERATOR, SERVICE, VIEWER -> true;
+            case CLIENT -> false;
+        };
+    }
+
+    /// @param then called once, at once or on the thread that hashed the password
+    void authenticate(Consumer<AuthResult> callback) {
+        // Read first: a change that comes now is asked for again.
+        long revision = authenticator.revision();
+        checking = true;
+        if (!authenticator.isRequired()) {
+            complete(new AuthResult.Granted(ClientPrincipal.ANONYMOUS), revision, callback);
+        } else if (credentials == null) {
+            complete(new AuthResult.Denied(), revision, callback);
+        } else {
+            AuthResult cached = authenticator.checkFast(credentials);
+            if (cached instanceof AuthResult.NeedsFullCheck) {
+                authenticator.check(credentials, verdict -> complete(verdict, revision, callback));
+            } else {
+                complete(cached, revision, callback);
+            }
+        }
+    }
+
+    private void complete(AuthResult result, long revision, Consumer<AuthResult> callback) {
+        AuthResult verdict =
+                result instanceof AuthResult.Granted(ClientPrincipal principal)
+                                && !GuestRule.isAllowed(principal.name(), remote)
+                        ? new AuthResult.Denied()
+                        : result;
+        switch (verdict) {
+            case AuthResult.Granted granted -> checkedRevision = revision;
+            case AuthResult.Denied denied -> checkedRevision = revision;
+            // Nothing was learned.
+            case AuthResult.NeedsFullCheck unsure -> {}
+            case AuthResult.Unavailable unavailable -> {}
+        }
+        checking = false;
+        callback.accept(verdict);
+    }
+
+    /// Asks if users have changed since the last verdict. One thread only.
+    void reauthenticateIfChanged(Consumer<AuthResult> callback) {
+        if (!checking && checkedRevision != authenticator.revision()) {
+            authenticate(callback);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.mainstay.head.grpc;
+
+import io.grpc.Status;
+import io.mainstay.common.NamespaceName;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.session.RegistrySessionTerms;
+import io.mainstay.registry.v1.Hello;
+
+/// A Hello whose fields were checked and whose defaults were filled in.
+record ValidatedHello(String clientId, String displayName, String namespace, RegistrySessionTerms terms) {
+
+    private static final int MAX_INTERVAL_MS = 3_600_000;
+    private static final int MAX_LEASE_MS = 86_400_000;
+
+    static ValidatedHello of(Hello hello) throws FrameRejectedException {
+        String clientId = requireString("client_id", hello.getClientId(), 1, GrpcLimits.MAX_CLIENT_ID_CHARS);
+        String description =
+                requireString("description", hello.getDescription(), 0, GrpcLimits.MAX_DESCRIPTION_CHARS);
+        String namespace =
+                hello.getNamespace().isEmpty()
+                        ? InstanceKey.DEFAULT_NAMESPACE
+                        : hello.getNamespace();
+        if (!NamespaceName.isValid(namespace)) {
+            throw new FrameRejectedException(
+                    Status.INVALID_ARGUMENT, "A namespace has " + NamespaceName.RULE + ".");
+        }
+        LeaseTerms defaults = RegistrySessionTerms.DEFAULT.lease();
+        int interval =
+                requireRange(
+                        "beat_interval_ms",
+                        hello.getBeatIntervalMs() == 0
+                                ? defaults.intervalMs()
+                                : hello.getBeatIntervalMs(),
+                        100,
+                        MAX_INTERVAL_MS);
+        int lease =
+                requireRange(
+                        "lease_ms",
+                        hello.getLeaseMs() == 0
+                                ? Math.max(defaults.durationMs(), interval)
+                                : hello.getLeaseMs(),
+                        interval,
+                        MAX_LEASE_MS);
+        int grace =
+                requireRange(
+                        "grace_ms",
+                        hello.hasGraceMs() ? hello.getGraceMs() : RegistrySessionTerms.DEFAULT.graceMs(),
+                        0,
+                        RegistrySessionTerms.MAX_GRACE_MS);
+        return new ValidatedHello(
+                clientId,
+                description.isEmpty() ? clientId : description,
+                namespace,
+                new RegistrySessionTerms(new LeaseTerms(interval, lease), grace));
+    }
+
+    private static String requireString(String name, String value, int min, int max)
+            throws FrameRejectedException {
+        if (value.length() < min
+                || value.length() > max
+                || value.chars().anyMatch(Character::isISOControl)) {
+            throw new FrameRejectedException(
+                    Status.INVALID_ARGUMENT,
+                    "%s has %d to %d characters, none of them a control character."
+                            .formatted(name, min, max));
+        }
+        return value;
+    }
+
+    /// @param value unsigned on the wire, so a huge one is negative here
+    private static int requireRange(String name, int value, int min, int max) throws FrameRejectedException {
+        if (value < min || value > max) {
+            throw new FrameRejectedException(
+                    Status.INVALID_ARGUMENT,
+                    "%s is %s; allowed are %d to %d."
+                            .formatted(name, Integer.toUnsignedString(value), min, max));
+        }
+        return value;
+    }
+}

@@ -1,0 +1,119 @@
+package io.mainstay.head.http;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AccessLimits;
+import io.mainstay.access.api.UserInfo;
+import io.mainstay.access.api.VerificationResult;
+import io.mainstay.head.base.GuestRule;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.web.RemoteAddresses;
+import io.vertx.core.http.HttpMethod;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// `/api/v1/session`: signing in with a browser, which has no other safe place for a password than the person's head.
+final class ConsoleSessionCalls {
+
+    private static final int BODY_BYTES = 4 << 10;
+    private static final String PATH = "/api/v1/session";
+
+    private final AccessControl access;
+    private final ConsoleSessionStore sessions;
+    private final boolean proxied;
+
+    /// @param proxied whether a proxy is in front, so that everybody seems to come from its machine
+    ConsoleSessionCalls(AccessControl access, ConsoleSessionStore sessions, boolean proxied) {
+        this.proxied = proxied;
+        this.access = access;
+        this.sessions = sessions;
+    }
+
+    List<AdminRoute> routes() {
+        return List.of(
+                new AdminRoute(HttpMethod.GET, PATH, AdminPermission.READ, this::show),
+                new AdminRoute(HttpMethod.POST, PATH, AdminPermission.OPEN, this::signIn),
+                new AdminRoute(HttpMethod.DELETE, PATH, AdminPermission.OPEN, this::signOut));
+    }
+
+    private void show(AdminRequest request) {
+        ClientPrincipal principal = request.principal();
+        boolean signedIn = sessions.principal(request.http()) != null;
+        request.respond(200, toJson(principal, signedIn));
+    }
+
+    private Map<String, Object> toJson(ClientPrincipal principal, boolean signedIn) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("user", principal.name());
+        fields.put("role", principal.role().name());
+        fields.put("namespaces", principal.namespaces());
+        fields.put("users", access.isAuthRequired());
+        fields.put("session", signedIn);
+        return fields;
+    }
+
+    private void signIn(AdminRequest request) {
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    String user = body.requiredString("user");
+                    String password = body.requiredString("password");
+                    body.rejectUnknownFields();
+                    VerificationResult cached = access.checkCachedPassword(user, password);
+                    if (cached instanceof VerificationResult.NotCached) {
+                        access.checkPassword(
+                                user,
+                                password,
+                                request.onLoop(verification -> onPasswordChecked(request, user, verification)));
+                    } else {
+                        onPasswordChecked(request, user, cached);
+                    }
+                });
+    }
+
+    private void onPasswordChecked(AdminRequest request, String name, VerificationResult verification) {
+        switch (verification) {
+            case VerificationResult.Granted(var identity) -> openSession(request, identity.user());
+            case VerificationResult.Denied denied -> {
+                AdminAuditLog.log(
+                        ClientPrincipal.ANONYMOUS,
+                        "sign-in as " + name + " from " + request.http().remoteAddress(),
+                        "refused");
+                request.respondError(401, "credentials", "user or password is wrong", "");
+            }
+            case VerificationResult.NotCached unsure -> respondBusy(request);
+            case VerificationResult.Unavailable unavailable -> respondBusy(request);
+        }
+    }
+
+    private static void respondBusy(AdminRequest request) {
+        request.respondError(503, "busy", "too many passwords are being checked", "the same call again");
+    }
+
+    private void openSession(AdminRequest request, String name) {
+        UserInfo user = access.user(name).orElse(null);
+        boolean guest = name.equals(AccessLimits.GUEST);
+        if (user == null
+                || (guest && proxied)
+                || !GuestRule.isAllowed(name, RemoteAddresses.of(request.http()))) {
+            request.respondError(401, "credentials", "user or password is wrong", "");
+        } else if (!AdminPermission.READ.isGrantedTo(user.role())) {
+            request.respondError(
+                    403,
+                    "role",
+                    "the user " + name + " is a " + user.role() + " and has no part in this",
+                    AdminPermission.READ.grantedRoles());
+        } else {
+            sessions.open(request.http(), user);
+            ClientPrincipal principal = new ClientPrincipal(name, user.role(), user.namespaces());
+            AdminAuditLog.log(principal, "sign-in from " + request.http().remoteAddress(), "done");
+            request.respond(200, toJson(principal, true));
+        }
+    }
+
+    private void signOut(AdminRequest request) {
+        sessions.signOut(request.http());
+        request.respond(200, Map.of("session", false));
+    }
+}

@@ -1,0 +1,80 @@
+package io.mainstay.head.http;
+
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.SessionOutcome;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Base64;
+import java.util.function.Consumer;
+
+/// A session of coordination as a client of the admin API shows it: its number and its password in one word.
+record CoordinationSessionKey(long session, byte[] password) {
+
+    private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
+
+    static String encode(SessionOutcome.Open open) {
+        return Long.toHexString(open.session()) + "." + ENCODER.encodeToString(open.password());
+    }
+
+    /// Hands over the session that a client has, on the request's loop; who has none gets an answer.
+    static void authenticate(
+            AdminRequest request,
+            Coordination coordination,
+            String encoded,
+            Consumer<CoordinationSessionKey> callback) {
+        CoordinationSessionKey key = parse(encoded);
+        if (key == null) {
+            respondNotFound(request);
+        } else if (key.isValidLocally(coordination)) {
+            coordination.touchSession(key.session);
+            callback.accept(key);
+        } else {
+            // A session that another node began may not be shown here yet.
+            Consumer<Boolean> onChecked =
+                    request.onLoop(
+                            valid -> {
+                                if (valid) {
+                                    coordination.touchSession(key.session);
+                                    callback.accept(key);
+                                } else {
+                                    respondNotFound(request);
+                                }
+                            });
+            Consumer<String> onFailure =
+                    request.onLoop(
+                            reason ->
+                                    request.respondError(
+                                            503,
+                                            "UNAVAILABLE",
+                                            "this node has no word from the others: " + reason,
+                                            "another node"));
+            coordination.sync(() -> onChecked.accept(key.isValidLocally(coordination)), onFailure);
+        }
+    }
+
+    private boolean isValidLocally(Coordination coordination) {
+        return coordination.isSessionValid(session, password);
+    }
+
+    private static void respondNotFound(AdminRequest request) {
+        request.respondError(
+                404,
+                "no-session",
+                "there is no such session: it has ended, with all that it held",
+                "a session of POST " + CoordinationRouteFactory.PATH + "sessions");
+    }
+
+    private static @Nullable CoordinationSessionKey parse(String encoded) {
+        int dot = encoded.indexOf('.');
+        try {
+            return dot < 0
+                    ? null
+                    : new CoordinationSessionKey(
+                            Long.parseLong(encoded.substring(0, dot), 16),
+                            Base64.getUrlDecoder().decode(encoded.substring(dot + 1)));
+        } catch (IllegalArgumentException malformed) {
+            return null;
+        }
+    }
+}

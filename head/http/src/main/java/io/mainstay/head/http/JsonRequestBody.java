@@ -1,0 +1,245 @@
+package io.mainstay.head.http;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// A JSON object that a client sent, taken field by field. What is missing, unknown, twice there or of another type gets a
+/// sentence; in the end [#noOthers] refuses the fields that nobody asked for, so that a slip of the pen is no silent default.
+final class JsonRequestBody {
+
+    private static final JsonMapper MAPPER =
+            JsonMapper.builder()
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .build();
+
+    private final ObjectNode object;
+    private final TreeSet<String> knownFields = new TreeSet<>();
+
+    private JsonRequestBody(ObjectNode object) {
+        this.object = object;
+    }
+
+    /// No bytes are an object without fields.
+    static JsonRequestBody parse(byte[] bytes) throws BadRequestException {
+        JsonNode value;
+        try {
+            value = bytes.length == 0 ? MAPPER.createObjectNode() : MAPPER.readTree(bytes);
+        } catch (JacksonException notJson) {
+            throw new BadRequestException(
+                    "json", "the body is not JSON: " + notJson.getOriginalMessage(), "an object");
+        }
+        if (value instanceof ObjectNode object) {
+            return new JsonRequestBody(object);
+        }
+        throw new BadRequestException("json", "the body is no JSON object", "an object");
+    }
+
+    private @Nullable JsonNode field(String name) {
+        knownFields.add(name);
+        JsonNode value = object.get(name);
+        return value == null || value.isNull() ? null : value;
+    }
+
+    @Nullable String string(String name) throws BadRequestException {
+        JsonNode value = field(name);
+        if (value == null) {
+            return null;
+        }
+        if (!value.isString()) {
+            throw invalidValue(name, value, "a text");
+        }
+        return value.stringValue();
+    }
+
+    String string(String name, String defaultValue) throws BadRequestException {
+        String value = string(name);
+        return value == null ? defaultValue : value;
+    }
+
+    String requiredString(String name) throws BadRequestException {
+        String value = string(name);
+        if (value == null || value.isBlank()) {
+            throw new BadRequestException(name, name + " is missing", "a text");
+        }
+        return value;
+    }
+
+    int intValue(String name, int min, int max, int defaultValue) throws BadRequestException {
+        JsonNode value = field(name);
+        if (value == null) {
+            return defaultValue;
+        }
+        String allowed = min + " to " + max;
+        if (!value.isIntegralNumber() || !value.canConvertToInt()) {
+            throw invalidValue(name, value, allowed);
+        }
+        int number = value.intValue();
+        if (number < min || number > max) {
+            throw invalidValue(name, value, allowed);
+        }
+        return number;
+    }
+
+    /// 0 if it is absent.
+    long longValue(String name, long min, long max) throws BadRequestException {
+        JsonNode value = field(name);
+        if (value == null) {
+            return 0;
+        }
+        if (!value.isIntegralNumber()
+                || !value.canConvertToLong()
+                || value.longValue() < min
+                || value.longValue() > max) {
+            throw invalidValue(name, value, min + " to " + max);
+        }
+        return value.longValue();
+    }
+
+    boolean booleanValue(String name, boolean defaultValue) throws BadRequestException {
+        JsonNode value = field(name);
+        if (value == null) {
+            return defaultValue;
+        }
+        if (!value.isBoolean()) {
+            throw invalidValue(name, value, "true or false");
+        }
+        return value.booleanValue();
+    }
+
+    /// An object whose fields are the caller's business; empty if it is absent.
+    ObjectNode object(String name) throws BadRequestException {
+        JsonNode value = field(name);
+        if (value == null) {
+            return MAPPER.createObjectNode();
+        }
+        if (value instanceof ObjectNode inner) {
+            return inner;
+        }
+        throw invalidValue(name, value, "an object");
+    }
+
+    SortedMap<String, String> stringMap(String name) throws BadRequestException {
+        SortedMap<String, String> strings = new TreeMap<>();
+        JsonNode value = field(name);
+        if (value == null) {
+            return strings;
+        }
+        if (!(value instanceof ObjectNode pairs)) {
+            throw invalidValue(name, value, "an object of texts");
+        }
+        for (Map.Entry<String, JsonNode> pair : pairs.properties()) {
+            if (!pair.getValue().isString()) {
+                throw invalidValue(name + "." + pair.getKey(), pair.getValue(), "a text");
+            }
+            strings.put(pair.getKey(), pair.getValue().stringValue());
+        }
+        return strings;
+    }
+
+    /// `null` if it is absent.
+    @Nullable List<String> stringList(String name) throws BadRequestException {
+        JsonNode value = field(name);
+        if (value == null) {
+            return null;
+        }
+        if (!value.isArray()) {
+            throw invalidValue(name, value, "a list of texts");
+        }
+        List<String> strings = new ArrayList<>();
+        for (JsonNode item : value) {
+            if (!item.isString()) {
+                throw invalidValue(name + "[" + strings.size() + "]", item, "a text");
+            }
+            strings.add(item.stringValue());
+        }
+        return strings;
+    }
+
+    /// To be called when every field that means something was taken.
+    void rejectUnknownFields() throws BadRequestException {
+        for (String name : object.propertyNames()) {
+            if (!knownFields.contains(name)) {
+                throw new BadRequestException(
+                        "field",
+                        "'" + name + "' is not known here",
+                        knownFields.isEmpty() ? "no fields" : String.join(", ", knownFields));
+            }
+        }
+    }
+
+    private static BadRequestException invalidValue(String name, JsonNode value, String allowed) {
+        String display = value.isValueNode() ? value.toString() : value.getNodeType().toString();
+        return new BadRequestException(name, name + " is " + display, allowed);
+    }
+
+    /// Texts, numbers and truth values of an object as texts.
+    SortedMap<String, String> scalarMap(String name) throws BadRequestException {
+        SortedMap<String, String> strings = new TreeMap<>();
+        for (Map.Entry<String, JsonNode> pair : object(name).properties()) {
+            if (!pair.getValue().isValueNode()) {
+                throw invalidValue(name + "." + pair.getKey(), pair.getValue(), "a text or a number");
+            }
+            strings.put(pair.getKey(), pair.getValue().asString());
+        }
+        return strings;
+    }
+
+    /// Entries of a list, each a `String` or a `JsonBody`; an absent list is empty.
+    ///
+    /// @param most entries
+    List<Object> stringsOrObjects(String name, int max) throws BadRequestException {
+        JsonNode value = field(name);
+        List<Object> entries = new ArrayList<>();
+        if (value == null) {
+            return entries;
+        }
+        if (!value.isArray() || value.size() > max) {
+            throw invalidValue(name, value, "a list of at most " + max);
+        }
+        for (JsonNode item : value) {
+            if (item.isString()) {
+                entries.add(item.stringValue());
+            } else if (item instanceof ObjectNode object) {
+                entries.add(new JsonRequestBody(object));
+            } else {
+                throw invalidValue(name + "[" + entries.size() + "]", item, "a text or an object");
+            }
+        }
+        return entries;
+    }
+
+    /// Objects of a list; an absent one is empty.
+    ///
+    /// @param most entries
+    List<JsonRequestBody> objects(String name, int max) throws BadRequestException {
+        JsonNode value = field(name);
+        if (value == null) {
+            return List.of();
+        }
+        if (!value.isArray() || value.size() > max) {
+            throw invalidValue(name, value, "a list of at most " + max + " objects");
+        }
+        List<JsonRequestBody> objects = new ArrayList<>();
+        for (JsonNode item : value) {
+            if (!(item instanceof ObjectNode object)) {
+                throw invalidValue(name + "[" + objects.size() + "]", item, "an object");
+            }
+            objects.add(new JsonRequestBody(object));
+        }
+        return objects;
+    }
+}

@@ -1,0 +1,80 @@
+package io.mainstay.head.http;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// A list of the admin API: all of it, or with `page` a page of it. `name` keeps what has a text in its name, whatever its case; `sort` with `reverse=true`
+/// orders it. Only what is answered is made into JSON.
+///
+/// @param name what `name` looks at
+/// @param orders by the word that `sort` takes
+/// @param json an item's fields
+record ListPager<T>(
+        Function<T, String> searchText,
+        Map<String, Comparator<T>> comparators,
+        Function<T, Map<String, @Nullable Object>> toJson) {
+
+    static final int MAX_PAGE_SIZE = 500;
+    private static final int DEFAULT_PAGE_SIZE = 100;
+
+    void respond(AdminRequest request, Collection<T> all) throws BadRequestException {
+        respond(request, all, Map.of());
+    }
+
+    /// @param more what the answer says beside the list
+    void respond(AdminRequest request, Collection<T> all, Map<String, Object> extraFields)
+            throws BadRequestException {
+        List<T> found = sorted(request, filterByName(request, all));
+        Map<String, Object> fields = new LinkedHashMap<>(extraFields);
+        String page = request.query("page", "");
+        if (!page.isEmpty()) {
+            int size = request.query("pageSize", DEFAULT_PAGE_SIZE, MAX_PAGE_SIZE);
+            int pages = Math.max(1, (found.size() + size - 1) / size);
+            // What was on the last page may be gone: then the one before is the last.
+            int number = Math.min(pages, request.query("page", 1, Integer.MAX_VALUE));
+            fields.put("total", all.size());
+            fields.put("found", found.size());
+            fields.put("page", number);
+            fields.put("pages", pages);
+            found = found.subList((number - 1) * size, Math.min(found.size(), number * size));
+        }
+        fields.put("items", found.stream().map(toJson).toList());
+        request.respond(200, fields);
+    }
+
+    private List<T> filterByName(AdminRequest request, Collection<T> all) throws BadRequestException {
+        String query = request.query("name", "").toLowerCase(Locale.ROOT);
+        return query.isEmpty()
+                ? List.copyOf(all)
+                : all.stream()
+                        .filter(item -> searchText.apply(item).toLowerCase(Locale.ROOT).contains(query))
+                        .toList();
+    }
+
+    private List<T> sorted(AdminRequest request, List<T> items) throws BadRequestException {
+        String sortKey = request.query("sort", "");
+        if (sortKey.isEmpty()) {
+            return items;
+        }
+        Comparator<T> order = comparators.get(sortKey);
+        if (order == null) {
+            throw new BadRequestException(
+                    "sort",
+                    "sort is '" + sortKey + "'",
+                    String.join(", ", new TreeMap<>(comparators).keySet()));
+        }
+        List<T> sorted = new ArrayList<>(items);
+        // Stable, so that equals stay in the order of their names.
+        sorted.sort(MessagingCallSupport.queryFlag(request, "reverse") ? order.reversed() : order);
+        return sorted;
+    }
+}

@@ -1,0 +1,95 @@
+package io.mainstay.head.http;
+
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueSession.GetOutcome;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Takes messages one after the other, and settles them when all are there to be shown. Lives on one event loop, for one request.
+final class MessageDequeuer {
+
+    static final int MAX_COUNT = 1_000;
+
+    /// Bodies in one answer; fewer messages than asked for come then.
+    private static final long MAX_RESPONSE_BYTES = 16L << 20;
+
+    /// Queues of the command `tail`: copies, taken several times a second.
+    private static final String TAIL_QUEUE_PREFIX = "mainstay.tail.";
+
+    private final AdminRequest request;
+    private final QueueSession session;
+    private final QueueView queue;
+    private final int count;
+    private final List<Long> unacked = new ArrayList<>();
+    private final List<Map<String, @Nullable Object>> items = new ArrayList<>();
+    private long responseBytes;
+
+    private MessageDequeuer(AdminRequest request, QueueSession session, QueueView queue, int count) {
+        this.request = request;
+        this.session = session;
+        this.queue = queue;
+        this.count = count;
+    }
+
+    static void start(AdminRequest request, QueueSession session, QueueView queue, int count) {
+        new MessageDequeuer(request, session, queue, count).fetchNext();
+    }
+
+    private void fetchNext() {
+        if (items.size() == count || responseBytes >= MAX_RESPONSE_BYTES) {
+            finish();
+        } else {
+            session.get(queue, false, this::onFetched);
+        }
+    }
+
+    private void onFetched(GetOutcome outcome) {
+        switch (outcome) {
+            case GetOutcome.Fetched(Delivery delivery, long readyLeft) -> {
+                unacked.add(delivery.sequence());
+                addToResponse(delivery);
+                fetchNext();
+            }
+            case GetOutcome.Empty empty -> finish();
+            case GetOutcome.Failed(var reason, String message) -> {
+                session.close();
+                if (queue.type() == QueueView.Type.STREAM) {
+                    request.respondError(
+                            409,
+                            reason.name(),
+                            "messages are not taken out of a stream: '%s' keeps them for all readers"
+                                    .formatted(queue.name()),
+                            "a look at them (peek)");
+                } else {
+                    MessagingCallSupport.respondRejected(request, reason, message);
+                }
+            }
+        }
+    }
+
+    private void addToResponse(Delivery delivery) {
+        responseBytes += delivery.message().bodyBytes();
+        items.add(MessageJson.of(delivery, Integer.MAX_VALUE));
+    }
+
+    private void finish() {
+        for (long sequence : unacked) {
+            session.settleFetched(queue, sequence, Settlement.ACK);
+        }
+        session.close();
+        if (!items.isEmpty() && !queue.name().startsWith(TAIL_QUEUE_PREFIX)) {
+            AdminAuditLog.log(
+                    request.principal(),
+                    "taking messages of queue " + queue.name(),
+                    "done, " + items.size() + " messages");
+        }
+        request.respond(200, Map.of("items", items));
+    }
+}

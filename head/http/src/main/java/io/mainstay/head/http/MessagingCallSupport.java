@@ -1,0 +1,206 @@
+package io.mainstay.head.http;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AccessLimits;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.VhostView;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/// What the calls on messaging share: whether there is messaging, the virtual host that a call names, and answers.
+///
+/// @param messaging `null`: this node serves none
+record MessagingCallSupport(@Nullable Messaging messaging) {
+
+    static final int BODY_BYTES = 256 << 10;
+
+    private static final String DEFAULT_VHOST = "/";
+    private static final Pattern ERLANG_BINARY = Pattern.compile("<<\"([^\"]*)\">>");
+
+    /// A call with messaging at hand.
+    interface MessagingHandler {
+        void run(AdminRequest request, Messaging messaging) throws BadRequestException;
+    }
+
+    /// A call on what is in the virtual host that the query names.
+    interface VhostHandler {
+        void run(AdminRequest request, Messaging messaging, VhostView vhost)
+                throws BadRequestException;
+    }
+
+    AdminRoute route(HttpMethod method, String path, AdminPermission permission, MessagingHandler handler) {
+        return new AdminRoute(
+                method,
+                path,
+                permission,
+                request -> {
+                    if (messaging == null) {
+                        request.respondError(503, "messaging", "this node serves no messaging", "");
+                    } else {
+                        handler.run(request, messaging);
+                    }
+                });
+    }
+
+    AdminRoute vhostRoute(HttpMethod method, String path, AdminPermission permission, VhostHandler handler) {
+        return route(
+                method,
+                path,
+                permission,
+                (request, service) -> {
+                    String name = vhostName(request);
+                    VhostView vhost = service.topology().view().vhost(name);
+                    if (vhost == null) {
+                        request.respondError(
+                                404, "no-vhost", "there is no virtual host '" + name + "'", "");
+                    } else {
+                        handler.run(request, service, vhost);
+                    }
+                });
+    }
+
+    static String vhostName(AdminRequest request) throws BadRequestException {
+        return request.query("vhost", DEFAULT_VHOST);
+    }
+
+    static boolean queryFlag(AdminRequest request, String name) throws BadRequestException {
+        return request.query(name, "false").equals("true");
+    }
+
+    /// The queue that the path names; answers and gives `null` if there is none, or if it belongs to one connection.
+    static @Nullable QueueView findNonExclusiveQueue(AdminRequest request, VhostView vhost) {
+        return findNonExclusiveQueue(request, vhost, request.pathParam(0));
+    }
+
+    static @Nullable QueueView findNonExclusiveQueue(AdminRequest request, VhostView vhost, String name) {
+        QueueView queue = findQueue(request, vhost, name);
+        if (queue != null && queue.isExclusive()) {
+            request.respondError(
+                    409,
+                    "locked",
+                    "the queue '" + queue.name() + "' belongs to one connection",
+                    "");
+            return null;
+        }
+        return queue;
+    }
+
+    /// The queue that the path names, also if it belongs to one connection; answers and gives `null` if there is none.
+    static @Nullable QueueView findQueue(AdminRequest request, VhostView vhost) {
+        return findQueue(request, vhost, request.pathParam(0));
+    }
+
+    private static @Nullable QueueView findQueue(
+            AdminRequest request, VhostView vhost, String name) {
+        QueueView queue = vhost.queue(name);
+        if (queue == null) {
+            request.respondError(
+                    404,
+                    "no-queue",
+                    "there is no queue '%s' in virtual host '%s'".formatted(name, vhost.name()),
+                    "");
+        }
+        return queue;
+    }
+
+    static QueueSession openSession(AdminRequest request, Messaging messaging) {
+        Context loop = Vertx.currentContext();
+        return messaging.openSession(
+                task -> loop.runOnContext(ignored -> task.run()),
+                "admin API of " + request.principal().displayName());
+    }
+
+    static void change(
+            AdminRequest request, Messaging messaging, TopologyChange change, String description) {
+        change(request, messaging, change, description, "");
+    }
+
+    /// As [#change]; a change that found nothing to remove is answered with 404 and the sentence `absent`.
+    static void remove(
+            AdminRequest request,
+            Messaging messaging,
+            TopologyChange change,
+            String description,
+            String notFoundMessage) {
+        change(request, messaging, change, "removal of " + description, notFoundMessage);
+    }
+
+    private static void change(
+            AdminRequest request,
+            Messaging messaging,
+            TopologyChange change,
+            String description,
+            String notFoundMessage) {
+        var response =
+                request.<TopologyOutcome>onLoop(
+                        outcome -> {
+                            switch (outcome) {
+                                case TopologyOutcome.Done done -> {
+                                    if (done.changed() || notFoundMessage.isEmpty()) {
+                                        request.respond(200, Map.of("changed", done.changed()));
+                                    } else {
+                                        request.respondError(404, "NOT_FOUND", notFoundMessage, "");
+                                    }
+                                }
+                                case TopologyOutcome.Rejected(var reason, String message) ->
+                                        respondRejected(request, reason, message);
+                                case TopologyOutcome.Unknown(String message) ->
+                                        request.respondError(
+                                                503, "UNKNOWN", message, "the same call again");
+                            }
+                        });
+        messaging
+                .topology()
+                .change(change)
+                .thenAccept(
+                        outcome -> {
+                            AdminAuditLog.log(request.principal(), description, auditOutcome(outcome));
+                            response.accept(outcome);
+                        });
+    }
+
+    /// The sentences are RabbitMQ's, and some of them quote text as Erlang does: `<<"text">>`.
+    private static String stripErlangQuotes(String message) {
+        return ERLANG_BINARY.matcher(message).replaceAll("'$1'");
+    }
+
+    private static String auditOutcome(TopologyOutcome outcome) {
+        return switch (outcome) {
+            case TopologyOutcome.Done done -> done.changed() ? "done" : "nothing to do";
+            case TopologyOutcome.Rejected(var reason, String message) -> "refused: " + message;
+            case TopologyOutcome.Unknown(String message) -> "unknown: " + message;
+        };
+    }
+
+    /// Whether there is such a user, or the guest of a node without users; answers if not.
+    static boolean requireUser(AdminRequest request, AccessControl access, String user) {
+        boolean guest = !access.isAuthRequired() && user.equals(AccessLimits.GUEST);
+        if (guest || access.user(user).isPresent()) {
+            return true;
+        }
+        request.respondError(404, "no-user", "there is no user " + user, "");
+        return false;
+    }
+
+    static void respondRejected(AdminRequest request, TopologyOutcome.Reason reason, String message) {
+        int status =
+                switch (reason) {
+                    case NOT_FOUND -> 404;
+                    case PRECONDITION_FAILED, RESOURCE_LOCKED -> 409;
+                    case ACCESS_REFUSED -> 403;
+                    case COMMAND_INVALID -> 400;
+                    case INACCESSIBLE, UNAVAILABLE -> 503;
+                };
+        request.respondError(status, reason.name(), stripErlangQuotes(message), "");
+    }
+}

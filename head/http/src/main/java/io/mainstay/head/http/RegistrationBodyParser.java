@@ -1,0 +1,93 @@
+package io.mainstay.head.http;
+
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.InstanceRegistration;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.Locale;
+
+/// A registration by hand, from the body of `PUT instances/{service}/{id}`.
+///
+/// Nobody beats for it, so its lease is as long as a lease may be, a day, unless the body says less; the same call again begins it
+/// anew. A lease without an end there is not: what is forgotten shall go.
+final class RegistrationBodyParser {
+
+    /// Three maps of 64 KiB, with room for quotes and escapes.
+    static final int MAX_BYTES = 512 << 10;
+
+    private static final int MAX_LEASE_MS = 86_400_000;
+    private static final int MAX_INTERVAL_MS = 3_600_000;
+    private static final int MIN_LEASE_MS = 100;
+    private static final int DEFAULT_WEIGHT = 100;
+    private static final int MAX_WEIGHT = 10_000;
+    private static final int MAX_PORT = 65_535;
+
+    private RegistrationBodyParser() {}
+
+    /// @param key its service is taken in upper case, as Eureka's clients write it: a service is not to be two
+    static InstanceRegistration parse(InstanceKey key, JsonRequestBody body) throws BadRequestException {
+        String service = key.service().toUpperCase(Locale.ROOT);
+        String host = body.requiredString("host");
+        int durationMs = body.intValue("leaseDurationMs", MIN_LEASE_MS, MAX_LEASE_MS, MAX_LEASE_MS);
+        int intervalMs =
+                body.intValue(
+                        "leaseIntervalMs",
+                        MIN_LEASE_MS,
+                        Math.min(durationMs, MAX_INTERVAL_MS),
+                        Math.min(durationMs, MAX_INTERVAL_MS));
+        InstanceRegistration registration =
+                new InstanceRegistration(
+                        new InstanceKey(key.namespace(), service, key.instanceId()),
+                        key.instanceId(),
+                        host,
+                        body.string("ip", host),
+                        endpoint(body, "port"),
+                        endpoint(body, "securePort"),
+                        // Spring's clients look services up by this name.
+                        body.string("vip", service),
+                        body.string("secureVip", service),
+                        body.string("zone", ""),
+                        body.intValue("weight", 0, MAX_WEIGHT, DEFAULT_WEIGHT),
+                        body.stringMap("labels"),
+                        body.stringMap("metadata"),
+                        body.stringMap("attributes"),
+                        parseStatus(body.string("status", ServiceInstanceStatus.UP.name())),
+                        null,
+                        new LeaseTerms(intervalMs, durationMs),
+                        0);
+        body.rejectUnknownFields();
+        if (!registration.port().enabled() && !registration.securePort().enabled()) {
+            throw new BadRequestException("port", "port is missing", "port, securePort or both");
+        }
+        return registration;
+    }
+
+    private static Endpoint endpoint(JsonRequestBody body, String name) throws BadRequestException {
+        int port = body.intValue(name, 0, MAX_PORT, 0);
+        return new Endpoint(port, port > 0);
+    }
+
+    /// @param word of a query
+    static int parseWeight(String value) throws BadRequestException {
+        if (value.matches("[0-9]{1,5}") && Integer.parseInt(value) <= MAX_WEIGHT) {
+            return Integer.parseInt(value);
+        }
+        throw new BadRequestException(
+                "weight", "the weight is '" + value + "'", "0 to " + MAX_WEIGHT);
+    }
+
+    static ServiceInstanceStatus parseStatus(@Nullable String value) throws BadRequestException {
+        for (ServiceInstanceStatus status : ServiceInstanceStatus.values()) {
+            if (status.name().equals(value)) {
+                return status;
+            }
+        }
+        throw new BadRequestException(
+                "status", "the status is '" + value + "'", Arrays.toString(ServiceInstanceStatus.values()));
+    }
+}

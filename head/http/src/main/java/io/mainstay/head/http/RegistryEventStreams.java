@@ -1,0 +1,114 @@
+package io.mainstay.head.http;
+
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.RegistryView;
+import io.mainstay.registry.api.RegistryView.Change;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerResponse;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+
+/// Changes of a namespace as server-sent events: `change` for each, with the instance as it is after it. A slow client holds one view,
+/// never a queue: what it missed within the delta window comes merged, one change for each instance.
+final class RegistryEventStreams {
+
+    static final int MAX_STREAMS = 256;
+
+    private final ServiceRegistry registry;
+    private final BiPredicate<ClientPrincipal, String> authorized;
+    private final AtomicInteger openStreams = new AtomicInteger();
+
+    /// @param allowed whether somebody may see a namespace; asked again before each change is told
+    RegistryEventStreams(ServiceRegistry registry, BiPredicate<ClientPrincipal, String> authorized) {
+        this.registry = registry;
+        this.authorized = authorized;
+    }
+
+    void open(AdminRequest request, String namespace) {
+        if (openStreams.incrementAndGet() > MAX_STREAMS) {
+            openStreams.decrementAndGet();
+            request.respondError(
+                    503, "streams", "too many event streams are open", "at most " + MAX_STREAMS);
+            return;
+        }
+        HttpServerResponse response = request.http().response();
+        response.setChunked(true)
+                .putHeader("Content-Type", "text/event-stream")
+                // A proxy such as nginx would keep events until it has some kilobytes of them.
+                .putHeader("X-Accel-Buffering", "no")
+                .putHeader("Cache-Control", "no-store");
+        ClientStream stream =
+                new ClientStream(
+                        response,
+                        () -> authorized.test(request.principal(), namespace),
+                        registry.view(namespace).sequence());
+        response.write("retry: 1000\n\n");
+        var subscription = registry.subscribe(namespace, stream::offer);
+        response.drainHandler(ignored -> stream.send());
+        response.closeHandler(
+                ignored -> {
+                    openStreams.decrementAndGet();
+                    subscription.close();
+                });
+    }
+
+    /// One client. `offer` may be called on any thread; the rest runs on the connection's event loop.
+    private static final class ClientStream {
+        private final HttpServerResponse response;
+        private final BooleanSupplier authorized;
+        private final Context loop;
+        private final AtomicReference<@Nullable RegistryView> latest = new AtomicReference<>();
+        private long sentSequence;
+
+        ClientStream(HttpServerResponse response, BooleanSupplier authorized, long from) {
+            this.response = response;
+            this.authorized = authorized;
+            this.loop = Vertx.currentContext();
+            this.sentSequence = from;
+        }
+
+        void offer(RegistryView view) {
+            if (latest.getAndSet(view) == null) {
+                loop.runOnContext(ignored -> send());
+            }
+        }
+
+        void send() {
+            if (response.closed() || response.writeQueueFull()) {
+                return;
+            }
+            if (!authorized.getAsBoolean()) {
+                response.end();
+                return;
+            }
+            RegistryView view = latest.getAndSet(null);
+            if (view == null || view.sequence() <= sentSequence) {
+                return;
+            }
+            for (Change change : view.recent()) {
+                if (change.sequence() > sentSequence) {
+                    response.write("event: change\ndata: " + AdminJson.serialize(toJson(change)) + "\n\n");
+                }
+            }
+            sentSequence = view.sequence();
+        }
+
+        private static Map<String, Object> toJson(Change change) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("kind", change.kind().name());
+            fields.put("sequence", change.sequence());
+            fields.put("atMs", change.atMs());
+            fields.put("instance", AdminJson.instance(change.instance(), null));
+            return fields;
+        }
+    }
+}

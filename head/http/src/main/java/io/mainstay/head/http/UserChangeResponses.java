@@ -1,0 +1,54 @@
+package io.mainstay.head.http;
+
+import io.mainstay.access.api.AccessOutcome;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// The one table from outcomes of changes of users to answers.
+final class UserChangeResponses {
+
+    private UserChangeResponses() {}
+
+    static void respondExists(AdminRequest request, String message) {
+        request.respondError(412, "exists", message, "the call without If-None-Match, which changes it");
+    }
+
+    /// Answers with `made` and the revision, and leaves a line in the audit log.
+    static Consumer<AccessOutcome> responder(
+            AdminRequest request, String description, int status, Map<String, Object> extraFields) {
+        Consumer<AccessOutcome> response =
+                request.onLoop(outcome -> respond(request, outcome, status, extraFields));
+        return outcome -> {
+            AdminAuditLog.log(request.principal(), description, outcome);
+            response.accept(outcome);
+        };
+    }
+
+    private static void respond(
+            AdminRequest request, AccessOutcome outcome, int status, Map<String, Object> extraFields) {
+        switch (outcome) {
+            case AccessOutcome.Done(long revision) -> {
+                Map<String, Object> fields = new LinkedHashMap<>(extraFields);
+                fields.put("revision", revision);
+                request.respond(status, fields);
+            }
+            case AccessOutcome.NotFound notFound ->
+                    request.respondError(404, "no-user", "there is no such user or token", "");
+            case AccessOutcome.Rejected rejected ->
+                    request.respondError(
+                            switch (rejected.reason()) {
+                                case INVALID -> 400;
+                                case LAST_ADMIN -> 409;
+                                case LIMIT -> 413;
+                                case UNAVAILABLE -> 503;
+                            },
+                            rejected.reason().name(),
+                            rejected.message(),
+                            "");
+            case AccessOutcome.Unknown unknown ->
+                    request.respondError(503, "UNKNOWN", unknown.message(), "the same call again");
+        }
+    }
+}

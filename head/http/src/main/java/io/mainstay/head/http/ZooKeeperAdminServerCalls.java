@@ -1,0 +1,48 @@
+package io.mainstay.head.http;
+
+import io.mainstay.head.base.ZooKeeperAdminCommands;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// `/commands`: what monitors ask of ZooKeeper's admin server.
+final class ZooKeeperAdminServerCalls {
+
+    private final Supplier<@Nullable ZooKeeperAdminCommands> commands;
+
+    /// @param commands `null`: nobody speaks ZooKeeper's protocol here
+    ZooKeeperAdminServerCalls(Supplier<@Nullable ZooKeeperAdminCommands> commands) {
+        this.commands = commands;
+    }
+
+    List<AdminRoute> routes() {
+        return List.of(
+                new AdminRoute(HttpMethod.GET, "/commands", AdminPermission.READ, this::list),
+                new AdminRoute(HttpMethod.GET, "/commands/{command}", AdminPermission.READ, this::execute));
+    }
+
+    private void list(AdminRequest request) {
+        ZooKeeperAdminCommands service = commands.get();
+        request.respond(200, Map.of("commands", service == null ? List.of() : service.names()));
+    }
+
+    /// In ZooKeeper's form, errors too.
+    private void execute(AdminRequest request) {
+        String name = request.pathParam(0);
+        ZooKeeperAdminCommands service = commands.get();
+        Map<String, @Nullable Object> response = service == null ? null : service.execute(name);
+        if (response == null) {
+            response = new LinkedHashMap<>();
+            response.put("command", name);
+            response.put("error", "Unknown command: " + name);
+            request.respond(404, response);
+        } else {
+            request.respond(response.get("error") == null ? 200 : 503, response);
+        }
+    }
+}

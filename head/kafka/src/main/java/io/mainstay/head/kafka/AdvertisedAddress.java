@@ -1,0 +1,33 @@
+package io.mainstay.head.kafka;
+
+import org.jspecify.annotations.Nullable;
+
+/// Where clients are told to connect to.
+///
+/// @param port 0: the one that they used
+record AdvertisedAddress(String host, int port) {
+
+    /// `host`, `host:port`, or an IPv6 address in brackets with or without a port; `null` if it is none of them.
+    static @Nullable AdvertisedAddress parse(String text) {
+        int colon = text.lastIndexOf(':');
+        boolean withPort = colon > text.lastIndexOf(']') && colon >= 0;
+        String host = withPort ? text.substring(0, colon) : text;
+        if (host.startsWith("[") && host.endsWith("]")) {
+            host = host.substring(1, host.length() - 1);
+        } else if (host.indexOf(':') >= 0) {
+            return null;
+        }
+        if (host.isBlank() || host.indexOf('/') >= 0 || host.indexOf(' ') >= 0) {
+            return null;
+        }
+        if (!withPort) {
+            return new AdvertisedAddress(host, 0);
+        }
+        String digits = text.substring(colon + 1);
+        if (!digits.matches("\\d{1,5}")) {
+            return null;
+        }
+        int port = Integer.parseInt(digits);
+        return port >= 1 && port <= 65_535 ? new AdvertisedAddress(host, port) : null;
+    }
+}

@@ -1,0 +1,87 @@
+package io.mainstay.head.kafka;
+
+import io.mainstay.log.api.ProducerTransactions;
+
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
+import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
+import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+
+/// Which requests there are, in which versions: the first question of every client.
+record ApiVersionsCall(KafkaRequestDispatcher dispatcher, ProducerTransactions transactions, int node) {
+
+    /// Kafka's feature flags, each with the level at which a node behaves.
+    private static final Map<String, Integer> FEATURES =
+            Map.of("metadata.version", 33, "group.version", 1, "share.version", 2);
+
+    void apiVersions(KafkaCall call) {
+        if (call.context().header.isApiVersionSupported()
+                && !((ApiVersionsRequest) call.request()).isValid()) {
+            call.respond(new ApiVersionsResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));
+            return;
+        }
+        // From version 5 on a client may say which broker it expects at this address.
+        ApiVersionsRequestData request = call.data(ApiVersionsRequestData.class);
+        if (request.clusterId() != null
+                && !(request.clusterId().equals(dispatcher.config().clusterId())
+                        && request.nodeId() == node)) {
+            call.respond(
+                    new ApiVersionsResponseData().setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
+            return;
+        }
+        // A version that is not known is answered in the first one, so that the client can choose
+        // another.
+        Errors error =
+                call.context().header.isApiVersionSupported()
+                        ? Errors.NONE
+                        : Errors.UNSUPPORTED_VERSION;
+        ApiVersionCollection versions = new ApiVersionCollection();
+        Set<ApiKeys> keys = EnumSet.copyOf(dispatcher.supportedKeys());
+        keys.add(ApiKeys.SASL_HANDSHAKE);
+        keys.add(ApiKeys.SASL_AUTHENTICATE);
+        for (ApiKeys key : keys) {
+            versions.add(
+                    new ApiVersion()
+                            .setApiKey(key.id)
+                            .setMinVersion(
+                                    key == ApiKeys.PRODUCE
+                                            // Librdkafka does not compress for brokers that do not
+                                            // say so, though it never sends those versions.
+                                            ? ApiKeys.PRODUCE_API_VERSIONS_RESPONSE_MIN_VERSION
+                                            : key.oldestVersion())
+                            .setMaxVersion(dispatcher.maxVersion(key)));
+        }
+        ApiVersionsResponseData response =
+                new ApiVersionsResponseData().setErrorCode(error.code()).setApiKeys(versions);
+        // Clients take new features only with a higher epoch.
+        short transactionVersion = (short) (transactions.supportsEpochBump() ? 2 : 1);
+        response.setFinalizedFeaturesEpoch(transactionVersion);
+        addFeature(response, "transaction.version", transactionVersion);
+        FEATURES.forEach((name, level) -> addFeature(response, name, level.shortValue()));
+        call.respond(response);
+    }
+
+    private static void addFeature(ApiVersionsResponseData response, String name, short level) {
+        response.supportedFeatures()
+                .add(
+                        new SupportedFeatureKey()
+                                .setName(name)
+                                .setMinVersion(level)
+                                .setMaxVersion(level));
+        response.finalizedFeatures()
+                .add(
+                        new FinalizedFeatureKey()
+                                .setName(name)
+                                .setMinVersionLevel(level)
+                                .setMaxVersionLevel(level));
+    }
+}

@@ -1,0 +1,342 @@
+package io.mainstay.head.kafka;
+
+import io.mainstay.head.kafka.FetchSession.CachedPartition;
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.api.ReadOutcome;
+import io.mainstay.log.api.ReadOutcome.AbortedTransaction;
+import io.mainstay.log.api.ReadOutcome.Corrupt;
+import io.mainstay.log.api.ReadOutcome.Found;
+import io.mainstay.log.api.ReadOutcome.NoPartition;
+import io.mainstay.log.api.ReadOutcome.NotLeader;
+import io.mainstay.log.api.ReadOutcome.OutOfRange;
+import io.mainstay.log.api.StoredRecords;
+import io.mainstay.log.api.TopicView;
+
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/// One fetch: reads partition after partition, and waits for more records if there are fewer than the client wants. On its event loop, but for what it is told.
+///
+/// ```
+/// read what may be new ─ enough, an error, or no time left → answer
+///    ↑  └─ else: wait until one of its partitions changes, or time is over ┐
+///    └──────────────────────────────────────────────────────────────────────┘
+/// ```
+final class FetchOperation {
+
+    /// Requests name topics by id from this version on.
+    static final int FIRST_VERSION_WITH_IDS = 13;
+
+    private static final int MAX_WAIT_MS = 5 * 60_000;
+
+    private final FetchCall calls;
+    private final KafkaCall call;
+    private final FetchRequestData request;
+    private final FetchSession session;
+
+    /// Whether the client hears of all partitions, not only of those with something new.
+    private final boolean fullResponse;
+
+    private final Map<CachedPartition, PartitionResult> results = new LinkedHashMap<>();
+    private Iterator<CachedPartition> due = Collections.emptyIterator();
+    private boolean failed;
+    private boolean finished;
+    private boolean waiting;
+    private int bytes;
+
+    /// What the answer may have; 0 while nothing is read for it.
+    private int maxBytes;
+
+    private @Nullable Future<?> timer;
+
+    /// What was found of a partition.
+    ///
+    /// @param position `null`: it is not there, or not read here
+    private record PartitionResult(PartitionData data, @Nullable PartitionOffsets position) {
+
+        boolean hasRecords() {
+            return data.records().sizeInBytes() > 0;
+        }
+    }
+
+    FetchOperation(FetchCall calls, KafkaCall call, FetchRequestData request, FetchSession session) {
+        this.calls = calls;
+        this.call = call;
+        this.request = request;
+        this.session = session;
+        this.fullResponse = request.sessionEpoch() <= FetchSession.INITIAL_EPOCH;
+    }
+
+    void start() {
+        if (request.maxWaitMs() > 0) {
+            timer =
+                    call.loop()
+                            .schedule(
+                                    this::onTimeout,
+                                    Math.min(request.maxWaitMs(), MAX_WAIT_MS),
+                                    TimeUnit.MILLISECONDS);
+        }
+        call.caller().setPendingCancel(this::cancel);
+        readAll();
+    }
+
+    private void readAll() {
+        bytes = 0;
+        maxBytes = calls.responseMemory().reserve(request.maxBytes());
+        due =
+                session.duePartitions(calls.logs(), calls.topics(), call.version(), calls.clock().nanoTime())
+                        .iterator();
+        readNext();
+    }
+
+    /// Reads until one read is not answered at once.
+    private void readNext() {
+        while (due.hasNext()) {
+            CachedPartition partition = due.next();
+            PendingRead read = new PendingRead();
+            read(partition, read);
+            ReadOutcome outcome =
+                    read.outcomeOrRegister(() -> call.loop().execute(() -> onAsyncRead(partition, read)));
+            if (outcome == null) {
+                return;
+            }
+            onReadOutcome(partition, outcome);
+        }
+        onAllRead();
+    }
+
+    private void onAsyncRead(CachedPartition partition, PendingRead read) {
+        if (!finished) {
+            onReadOutcome(partition, read.outcome());
+            readNext();
+        }
+    }
+
+    /// An outcome that may be there at once, or come on another thread.
+    private static final class PendingRead {
+        private @Nullable ReadOutcome outcome;
+        private @Nullable Runnable callback;
+
+        synchronized void accept(ReadOutcome result) {
+            outcome = result;
+            if (callback != null) {
+                callback.run();
+            }
+        }
+
+        /// The outcome, or `null`: then `comes` runs when it is there.
+        synchronized @Nullable ReadOutcome outcomeOrRegister(Runnable onOutcome) {
+            if (outcome == null) {
+                callback = onOutcome;
+            }
+            return outcome;
+        }
+
+        synchronized ReadOutcome outcome() {
+            if (outcome == null) {
+                throw new IllegalStateException("nothing was read");
+            }
+            return outcome;
+        }
+    }
+
+    private @Nullable TopicView topic(CachedPartition partition) {
+        return calls.topics().find(call.version(), FIRST_VERSION_WITH_IDS, partition.topic(), partition.topicId());
+    }
+
+    private void read(CachedPartition partition, PendingRead to) {
+        TopicView topic = topic(partition);
+        if (topic == null || !topic.hasPartition(partition.request().partition())) {
+            to.accept(new NoPartition());
+            return;
+        }
+        FetchPartition requested = partition.request();
+        int remaining = maxBytes - bytes;
+        if (remaining <= 0) {
+            // Its turn comes with the next request.
+            PartitionOffsets position = calls.logs().leaderOffsets(topic, requested.partition());
+            to.accept(
+                    position == null
+                            ? new NotLeader()
+                            : new Found(position, StoredRecords.NONE, List.of()));
+            return;
+        }
+        calls.logs()
+                .read(
+                        new TopicStore.ReadRequest(
+                                topic,
+                                requested.partition(),
+                                requested.fetchOffset(),
+                                Math.min(remaining, requested.partitionMaxBytes()),
+                                isReadCommitted(),
+                                true),
+                        to::accept);
+    }
+
+    private boolean isReadCommitted() {
+        return request.isolationLevel() == 1;
+    }
+
+    private void onReadOutcome(CachedPartition partition, ReadOutcome outcome) {
+        FetchPartition requested = partition.request();
+        PartitionData data =
+                new PartitionData()
+                        .setPartitionIndex(requested.partition())
+                        .setRecords(MemoryRecords.EMPTY)
+                        .setHighWatermark(-1);
+        PartitionOffsets validPosition = null;
+        switch (outcome) {
+            case Found(PartitionOffsets position, StoredRecords records, var aborted) -> {
+                Errors error = epochError(requested, position);
+                if (error == Errors.NONE) {
+                    validPosition = position;
+                    describe(data, position);
+                    data.setRecords(new KafkaResponseEncoder.RecordsRef(records));
+                    data.setAbortedTransactions(isReadCommitted() ? toAbortedTransactions(aborted) : null);
+                    bytes += records.bytes();
+                } else {
+                    fail(data, error);
+                }
+            }
+            case OutOfRange(PartitionOffsets position) -> {
+                // A deposed leader must not make a consumer reset an offset that its successor
+                // gave.
+                Errors error = epochError(requested, position);
+                fail(data, error == Errors.NONE ? Errors.OFFSET_OUT_OF_RANGE : error);
+            }
+            case NoPartition _ ->
+                    fail(
+                            data,
+                            topic(partition) == null
+                                    ? TopicResolver.notFoundError(call.version(), FIRST_VERSION_WITH_IDS)
+                                    : Errors.UNKNOWN_TOPIC_OR_PARTITION);
+            case NotLeader _ -> fail(data, Errors.NOT_LEADER_OR_FOLLOWER);
+            case Corrupt _ -> fail(data, Errors.KAFKA_STORAGE_ERROR);
+        }
+        PartitionResult result = new PartitionResult(data, validPosition);
+        results.put(partition, result);
+        if (validPosition != null && !result.hasRecords() && maxBytes > bytes) {
+            session.markCaughtUp(partition);
+        }
+    }
+
+    /// In a fetch every negative epoch means that the client knows none.
+    private static Errors epochError(FetchPartition requested, PartitionOffsets position) {
+        return TopicResolver.epochError(Math.max(-1, requested.currentLeaderEpoch()), position.leaderEpoch());
+    }
+
+    private static void describe(PartitionData data, PartitionOffsets position) {
+        data.setHighWatermark(position.end())
+                .setLastStableOffset(position.stableEnd())
+                .setLogStartOffset(position.start());
+    }
+
+    private static List<FetchResponseData.AbortedTransaction> toAbortedTransactions(
+            List<AbortedTransaction> aborted) {
+        List<FetchResponseData.AbortedTransaction> converted = new ArrayList<>();
+        for (AbortedTransaction one : aborted) {
+            converted.add(
+                    new FetchResponseData.AbortedTransaction()
+                            .setProducerId(one.producerId())
+                            .setFirstOffset(one.firstOffset()));
+        }
+        return converted;
+    }
+
+    private void fail(PartitionData data, Errors error) {
+        data.setErrorCode(error.code());
+        failed = true;
+    }
+
+    private void onAllRead() {
+        // What many clients have not taken yet may leave less room than this one wants at least.
+        int minBytes = Math.min(request.minBytes(), Math.max(1, maxBytes / 2));
+        if (failed || bytes >= minBytes || timer == null || timer.isDone()) {
+            respond();
+            return;
+        }
+        releaseMemory();
+        waiting = true;
+        session.await(() -> call.loop().execute(this::onPartitionChanged));
+    }
+
+    private void onPartitionChanged() {
+        if (!finished) {
+            waiting = false;
+            readAll();
+        }
+    }
+
+    private void onTimeout() {
+        // Whoever reads at the moment sees that the time is over and answers.
+        if (!finished && waiting) {
+            respond();
+        }
+    }
+
+    private void respond() {
+        FetchResponseData response = new FetchResponseData().setSessionId(session.id());
+        Map<TopicName, FetchableTopicResponse> topics = new HashMap<>();
+        results.forEach(
+                (partition, found) -> {
+                    PartitionOffsets position = found.position;
+                    boolean mayHaveMore = position == null || found.hasRecords();
+                    boolean isNew = position == null || partition.hasChanged(position);
+                    if (fullResponse || mayHaveMore || isNew) {
+                        topics.computeIfAbsent(
+                                        new TopicName(partition.topic(), partition.topicId()),
+                                        name -> name.addTo(response))
+                                .partitions()
+                                .add(found.data);
+                        session.onSent(partition, position, mayHaveMore);
+                    }
+                });
+        cancel();
+        call.caller().setPendingCancel(null);
+        call.respond(response);
+    }
+
+    private record TopicName(String name, Uuid id) {
+
+        FetchableTopicResponse addTo(FetchResponseData response) {
+            FetchableTopicResponse topicResponse = new FetchableTopicResponse().setTopic(name).setTopicId(id);
+            response.responses().add(topicResponse);
+            return topicResponse;
+        }
+    }
+
+    private void cancel() {
+        finished = true;
+        releaseMemory();
+        session.stopWaiting();
+        if (session.id() == 0) {
+            session.close();
+        }
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+
+    private void releaseMemory() {
+        calls.responseMemory().release(maxBytes);
+        maxBytes = 0;
+    }
+}

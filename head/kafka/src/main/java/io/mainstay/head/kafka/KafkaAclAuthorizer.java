@@ -1,0 +1,176 @@
+package io.mainstay.head.kafka;
+
+import io.mainstay.access.api.Role;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.log.api.KafkaAcl;
+import io.mainstay.log.api.AclStore;
+import io.mainstay.log.api.AclSet;
+import io.mainstay.log.api.TopicStore;
+
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/// Lets requests pass as ACLs say. An admin passes everywhere, and everybody does while there are no ACLs.
+///
+/// A request that needs something that its sender may not is refused as a whole; but of several topics in a produce or metadata request only those are refused, and lists
+/// leave out what the client may not see.
+record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
+
+    /// Begins what is allowed.
+    ///
+    /// @param handler takes it
+    void authorize(KafkaCall call, ClientPrincipal user, BiConsumer<KafkaCall, KafkaPermissions> handler) {
+        AclSet acls = store.current();
+        String host = acls.isEmpty() ? "" : call.context().clientAddress().getHostAddress();
+        KafkaPermissions permissions = new KafkaPermissions(user, acls, host);
+        if (acls.isEmpty() || user.role() == Role.ADMIN) {
+            handler.accept(call, permissions);
+            return;
+        }
+        Consumer<KafkaCall> next = allowed -> handler.accept(allowed, permissions);
+        Requester requester = new Requester(permissions, call);
+        switch (call.request().data()) {
+            case ProduceRequestData request -> authorizeProduce(requester, request, next);
+            // Their handlers check each topic.
+            case MetadataRequestData _, DescribeTopicPartitionsRequestData _ -> next.accept(call);
+            default -> {
+                ApiException denial = findDenial(requester);
+                if (denial == null) {
+                    next.accept(withResponseFilter(call, message -> removeUnauthorized(requester, message)));
+                } else {
+                    call.reject(denial);
+                }
+            }
+        }
+    }
+
+    /// Who asks.
+    private record Requester(KafkaPermissions permissions, KafkaCall call) {
+
+        boolean isAllowed(byte operation, byte resource, String name) {
+            return permissions.allows(operation, resource, name);
+        }
+    }
+
+    /// Returns the call with a function that changes its response.
+    static KafkaCall withResponseFilter(KafkaCall call, UnaryOperator<@Nullable ApiMessage> filter) {
+        return new KafkaCall(
+                call.context(),
+                call.request(),
+                call.version(),
+                call.caller(),
+                call.loop(),
+                message -> call.respond(filter.apply(message)));
+    }
+
+    private @Nullable ApiException findDenial(Requester requester) {
+        List<AclRequirements.Requirement> needs = AclRequirements.of(requester.call().request().data(), logs.topics());
+        if (needs == null) {
+            return Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
+        }
+        for (AclRequirements.Requirement need : needs) {
+            if (!requester.isAllowed(need.operation(), need.resource(), need.name())) {
+                return switch (need.resource()) {
+                    case KafkaAcl.GROUP -> Errors.GROUP_AUTHORIZATION_FAILED.exception();
+                    case KafkaAcl.TRANSACTIONAL_ID -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception();
+                    default -> Errors.TOPIC_AUTHORIZATION_FAILED.exception();
+                };
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable ApiMessage removeUnauthorized(Requester requester, @Nullable ApiMessage message) {
+        if (message instanceof ListGroupsResponseData groups) {
+            groups.setGroups(
+                    groups.groups().stream()
+                            .filter(each -> requester.isAllowed(KafkaAcl.DESCRIBE, KafkaAcl.GROUP, each.groupId()))
+                            .toList());
+        } else if (message instanceof DescribeLogDirsResponseData directories) {
+            directories
+                    .results()
+                    .forEach(
+                            each ->
+                                    each.topics()
+                                            .removeIf(
+                                                    topic ->
+                                                            !requester.isAllowed(
+                                                                    KafkaAcl.DESCRIBE,
+                                                                    KafkaAcl.TOPIC,
+                                                                    topic.name())));
+        } else if (message instanceof ListTransactionsResponseData producers) {
+            producers.setTransactionStates(
+                    producers.transactionStates().stream()
+                            .filter(
+                                    each ->
+                                            requester.isAllowed(
+                                                    KafkaAcl.DESCRIBE,
+                                                    KafkaAcl.TRANSACTIONAL_ID,
+                                                    each.transactionalId()))
+                            .toList());
+        }
+        return message;
+    }
+
+    private void authorizeProduce(Requester requester, ProduceRequestData request, Consumer<KafkaCall> next) {
+        String transactionalId = request.transactionalId();
+        if (transactionalId != null && !requester.isAllowed(KafkaAcl.WRITE, KafkaAcl.TRANSACTIONAL_ID, transactionalId)) {
+            requester.call().reject(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception());
+            return;
+        }
+        List<TopicProduceResponse> denied = new ArrayList<>();
+        for (TopicProduceData topic : List.copyOf(request.topicData())) {
+            String name = AclRequirements.topicName(logs.topics(), topic.name(), topic.topicId());
+            if (name != null && !requester.isAllowed(KafkaAcl.WRITE, KafkaAcl.TOPIC, name)) {
+                request.topicData().remove(topic);
+                denied.add(deniedResponse(topic));
+            }
+        }
+        next.accept(
+                denied.isEmpty()
+                        ? requester.call()
+                        : withResponseFilter(
+                                requester.call(),
+                                message -> {
+                                    if (message instanceof ProduceResponseData response) {
+                                        denied.forEach(response.responses()::add);
+                                    }
+                                    return message;
+                                }));
+    }
+
+    private static TopicProduceResponse deniedResponse(TopicProduceData topic) {
+        TopicProduceResponse topicResponse =
+                new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
+        topic.partitionData()
+                .forEach(
+                        partition ->
+                                topicResponse.partitionResponses()
+                                        .add(
+                                                new PartitionProduceResponse()
+                                                        .setIndex(partition.index())
+                                                        .setBaseOffset(-1)
+                                                        .setErrorCode(
+                                                                Errors.TOPIC_AUTHORIZATION_FAILED
+                                                                        .code())));
+        return topicResponse;
+    }
+}

@@ -1,0 +1,84 @@
+package io.mainstay.head.kafka;
+
+import io.mainstay.access.api.Role;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.log.api.KafkaAcl;
+import io.mainstay.log.api.AclSet;
+
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+import java.util.Map;
+import java.util.function.Predicate;
+
+/// Decides what the sender of a request may do, by role and by ACLs.
+///
+/// @param host the client's address
+record KafkaPermissions(ClientPrincipal user, AclSet acls, String host) {
+
+    /// Each operation on a kind of resource, with a request that the role must allow for it.
+    private static final Map<AclOperation, ApiKeys> ON_TOPICS =
+            Map.of(
+                    AclOperation.READ, ApiKeys.FETCH,
+                    AclOperation.WRITE, ApiKeys.PRODUCE,
+                    AclOperation.CREATE, ApiKeys.CREATE_TOPICS,
+                    AclOperation.DELETE, ApiKeys.DELETE_TOPICS,
+                    AclOperation.ALTER, ApiKeys.CREATE_PARTITIONS,
+                    AclOperation.DESCRIBE, ApiKeys.METADATA,
+                    AclOperation.DESCRIBE_CONFIGS, ApiKeys.DESCRIBE_CONFIGS,
+                    AclOperation.ALTER_CONFIGS, ApiKeys.ALTER_CONFIGS);
+
+    private static final Map<AclOperation, ApiKeys> ON_GROUPS =
+            Map.of(
+                    AclOperation.READ, ApiKeys.JOIN_GROUP,
+                    AclOperation.DELETE, ApiKeys.DELETE_GROUPS,
+                    AclOperation.DESCRIBE, ApiKeys.DESCRIBE_GROUPS,
+                    AclOperation.DESCRIBE_CONFIGS, ApiKeys.DESCRIBE_CONFIGS,
+                    AclOperation.ALTER_CONFIGS, ApiKeys.ALTER_CONFIGS);
+
+    private static final Map<AclOperation, ApiKeys> ON_CLUSTER =
+            Map.of(
+                    AclOperation.CREATE, ApiKeys.CREATE_TOPICS,
+                    AclOperation.ALTER, ApiKeys.CREATE_ACLS,
+                    AclOperation.DESCRIBE, ApiKeys.DESCRIBE_CLUSTER,
+                    AclOperation.CLUSTER_ACTION, ApiKeys.WRITE_TXN_MARKERS,
+                    AclOperation.DESCRIBE_CONFIGS, ApiKeys.DESCRIBE_CONFIGS,
+                    AclOperation.ALTER_CONFIGS, ApiKeys.ALTER_CLIENT_QUOTAS,
+                    AclOperation.IDEMPOTENT_WRITE, ApiKeys.INIT_PRODUCER_ID);
+
+    /// Whether ACLs allow an operation. They do not apply to an admin.
+    boolean allows(byte operation, byte resource, String name) {
+        return user.role() == Role.ADMIN
+                || acls.isAllowed("User:" + user.name(), host, operation, resource, name);
+    }
+
+    /// Whether the user's role allows a request.
+    boolean allows(ApiKeys request) {
+        return KafkaRoleAuthorizer.isAllowed(user, request);
+    }
+
+    /// The authorized operations on a topic, as the protocol's bit field.
+    int topicOperations(String topic) {
+        return bits(ON_TOPICS, operation -> allows(operation.code(), KafkaAcl.TOPIC, topic));
+    }
+
+    /// The authorized operations on a consumer group or share group.
+    int groupOperations(String group) {
+        return bits(ON_GROUPS, operation -> allows(operation.code(), KafkaAcl.GROUP, group));
+    }
+
+    /// The authorized operations on the cluster, which has no ACLs.
+    int clusterOperations() {
+        return bits(ON_CLUSTER, _ -> true);
+    }
+
+    private int bits(Map<AclOperation, ApiKeys> operations, Predicate<AclOperation> byAcls) {
+        int bits = 0;
+        for (Map.Entry<AclOperation, ApiKeys> one : operations.entrySet()) {
+            if (allows(one.getValue()) && byAcls.test(one.getKey())) {
+                bits |= 1 << one.getKey().code();
+            }
+        }
+        return bits;
+    }
+}

@@ -1,0 +1,115 @@
+package io.mainstay.head.kafka;
+
+import io.mainstay.log.api.StoredRecords;
+import io.mainstay.log.api.StoredRecords.Piece;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+
+import org.apache.kafka.common.message.ResponseHeaderData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.MessageSizeAccumulator;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.record.internal.BaseRecords;
+import org.apache.kafka.common.record.internal.RecordsSend;
+import org.apache.kafka.common.requests.RequestHeader;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Answers as Kafka's clients read them: size, header, message.
+final class KafkaResponseEncoder {
+
+    private KafkaResponseEncoder() {}
+
+    /// Records in a message, of which nobody but this class needs more than their number of bytes.
+    record RecordsRef(StoredRecords records) implements BaseRecords {
+        @Override
+        public int sizeInBytes() {
+            return records.bytes();
+        }
+
+        @Override
+        public RecordsSend<? extends BaseRecords> toSend() {
+            throw new UnsupportedOperationException("answers are written by this head");
+        }
+    }
+
+    /// Leaves records out, and notes where they belong.
+    private static final class SplittingWriter extends ByteBufferAccessor {
+        private final List<Piece> parts = new ArrayList<>();
+        private int from;
+
+        SplittingWriter(ByteBuffer buffer) {
+            super(buffer);
+        }
+
+        @Override
+        public void writeRecords(BaseRecords records) {
+            if (records instanceof RecordsRef(StoredRecords stored)) {
+                endPart();
+                parts.addAll(stored.pieces());
+            } else {
+                super.writeRecords(records);
+            }
+        }
+
+        private void endPart() {
+            int to = buffer().position();
+            parts.add(Piece.of(buffer().slice(from, to - from)));
+            from = to;
+        }
+
+        List<Piece> parts() {
+            endPart();
+            return parts;
+        }
+    }
+
+    /// @param version of the message
+    /// @return a [ByteBuf], or [LargeAnswer] if it has too many bytes for one
+    static Object write(
+            ByteBufAllocator allocator, RequestHeader request, short version, ApiMessage message) {
+        ResponseHeaderData header = request.toResponseHeader().data();
+        short headerVersion = request.apiKey().responseHeaderVersion(version);
+        ObjectSerializationCache cache = new ObjectSerializationCache();
+        MessageSizeAccumulator size = new MessageSizeAccumulator();
+        header.addSize(size, cache, headerVersion);
+        message.addSize(size, cache, version);
+        int bytes = Integer.BYTES + size.totalSize();
+        if (size.totalSize() > size.sizeExcludingZeroCopy()) {
+            int bytesWithoutRecords = Integer.BYTES + size.sizeExcludingZeroCopy();
+            SplittingWriter output = new SplittingWriter(ByteBuffer.allocate(bytesWithoutRecords));
+            write(output, size.totalSize(), header, headerVersion, message, version, cache);
+            ChunkedFetchResponse response = new ChunkedFetchResponse(output.parts(), bytes);
+            return bytes <= ChunkedFetchResponse.CHUNK_BYTES ? response.readChunk(allocator) : response;
+        }
+        ByteBuf out = allocator.directBuffer(bytes, bytes);
+        boolean written = false;
+        try {
+            SplittingWriter output = new SplittingWriter(out.nioBuffer(0, bytes));
+            write(output, size.totalSize(), header, headerVersion, message, version, cache);
+            out.writerIndex(bytes);
+            written = true;
+            return out;
+        } finally {
+            if (!written) {
+                out.release();
+            }
+        }
+    }
+
+    private static void write(
+            SplittingWriter output,
+            int size,
+            ResponseHeaderData header,
+            short headerVersion,
+            ApiMessage message,
+            short version,
+            ObjectSerializationCache cache) {
+        output.writeInt(size);
+        header.write(output, cache, headerVersion);
+        message.write(output, cache, version);
+    }
+}

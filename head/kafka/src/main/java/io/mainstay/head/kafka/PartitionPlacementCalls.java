@@ -1,0 +1,147 @@
+package io.mainstay.head.kafka;
+
+import io.mainstay.log.api.PartitionOffsets;
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.api.TopicView;
+import io.mainstay.platform.Disk;
+
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignableTopicResponse;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
+import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
+import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionResult;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.TreeSet;
+
+/// Where partitions lie and who leads them, as Kafka's tools ask for it. The cluster decides both by itself, so what they want changed is refused with a sentence.
+record PartitionPlacementCalls(TopicStore logs, Disk disk) {
+
+    private static final long UNKNOWN = -1;
+
+    void describeLogDirs(KafkaCall call) {
+        DescribeLogDirsRequestData request = call.data(DescribeLogDirsRequestData.class);
+        DescribeLogDirsResult logDir = new DescribeLogDirsResult().setLogDir(disk.describe(""));
+        try {
+            logDir.setTotalBytes(disk.totalBytes()).setUsableBytes(disk.usableBytes());
+        } catch (IOException e) {
+            logDir.setTotalBytes(UNKNOWN).setUsableBytes(UNKNOWN);
+        }
+        for (TopicView topic : logs.topics().all()) {
+            DescribableLogDirTopic requested =
+                    request.topics() == null ? null : request.topics().find(topic.name());
+            if (request.topics() != null && requested == null) {
+                continue;
+            }
+            DescribeLogDirsTopic topicResult = new DescribeLogDirsTopic().setName(topic.name());
+            for (int i = 0; i < topic.partitions(); i++) {
+                PartitionOffsets position = logs.localOffsets(topic, i);
+                if (position != null && (requested == null || requested.partitions().contains(i))) {
+                    topicResult.partitions()
+                            .add(
+                                    new DescribeLogDirsPartition()
+                                            .setPartitionIndex(i)
+                                            .setPartitionSize(position.bytes()));
+                }
+            }
+            if (!topicResult.partitions().isEmpty()) {
+                logDir.topics().add(topicResult);
+            }
+        }
+        call.respond(new DescribeLogDirsResponseData().setResults(List.of(logDir)));
+    }
+
+    void electLeaders(KafkaCall call) {
+        ElectLeadersRequestData request = call.data(ElectLeadersRequestData.class);
+        if (request.electionType() != ElectionType.PREFERRED.value
+                && request.electionType() != ElectionType.UNCLEAN.value) {
+            throw new InvalidRequestException("Unknown election type " + request.electionType());
+        }
+        ElectLeadersResponseData response = new ElectLeadersResponseData();
+        if (request.topicPartitions() != null) {
+            for (TopicPartitions topic : request.topicPartitions()) {
+                ReplicaElectionResult topicResult = new ReplicaElectionResult().setTopic(topic.topic());
+                response.replicaElectionResults().add(topicResult);
+                TopicView view = logs.topics().topic(topic.topic());
+                topic.partitions()
+                        .forEach(partition -> topicResult.partitionResult().add(electionResult(view, partition)));
+            }
+        }
+        call.respond(response);
+    }
+
+    private PartitionResult electionResult(@Nullable TopicView topic, int partition) {
+        PartitionResult result = new PartitionResult().setPartitionId(partition);
+        if (topic == null || !topic.hasPartition(partition)) {
+            return result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
+                    .setErrorMessage("there is no such partition");
+        }
+        return logs.leadership(topic, partition) == null
+                ? result.setErrorCode(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE.code())
+                        .setErrorMessage(
+                                "nobody leads it: its copies elect a leader by themselves when a majority of their nodes is there")
+                : result.setErrorCode(Errors.ELECTION_NOT_NEEDED.code())
+                        .setErrorMessage(
+                                "it has a leader; 'mainstay cluster rebalance' moves some");
+    }
+
+    /// Copies of topics move with those of all queues, and not partition by partition.
+    void listReassignments(KafkaCall call) {
+        call.respond(new ListPartitionReassignmentsResponseData());
+    }
+
+    void alterReassignments(KafkaCall call) {
+        AlterPartitionReassignmentsResponseData response =
+                new AlterPartitionReassignmentsResponseData();
+        for (ReassignableTopic topic :
+                call.data(AlterPartitionReassignmentsRequestData.class).topics()) {
+            ReassignableTopicResponse topicResult = new ReassignableTopicResponse().setName(topic.name());
+            response.responses().add(topicResult);
+            TopicView view = logs.topics().topic(topic.name());
+            topic.partitions().forEach(partition -> topicResult.partitions().add(reassignmentResult(view, partition)));
+        }
+        call.respond(response);
+    }
+
+    private ReassignablePartitionResponse reassignmentResult(
+            @Nullable TopicView topic, ReassignablePartition requested) {
+        ReassignablePartitionResponse result =
+                new ReassignablePartitionResponse().setPartitionIndex(requested.partitionIndex());
+        if (topic == null || !topic.hasPartition(requested.partitionIndex())) {
+            return result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
+                    .setErrorMessage("there is no such partition");
+        }
+        if (requested.replicas() == null) {
+            return result.setErrorCode(Errors.NO_REASSIGNMENT_IN_PROGRESS.code())
+                    .setErrorMessage("no partition is being moved");
+        }
+        TopicStore.Leadership leadership = logs.leadership(topic, requested.partitionIndex());
+        List<Integer> replicas = leadership == null ? List.of(logs.nodeId()) : leadership.replicas();
+        return replicas.size() == requested.replicas().size()
+                        && new HashSet<>(replicas).equals(new HashSet<>(requested.replicas()))
+                ? result
+                : result.setErrorCode(Errors.INVALID_REPLICA_ASSIGNMENT.code())
+                        .setErrorMessage(
+                                "copies of all topics lie on the nodes %s; 'mainstay cluster replace' gives those of one node to another"
+                                        .formatted(new TreeSet<>(replicas)));
+    }
+}

@@ -1,0 +1,71 @@
+package io.mainstay.head.kafka;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.ScramSecret;
+
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.security.scram.ScramCredential;
+import org.apache.kafka.common.security.scram.ScramCredentialCallback;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
+import org.jspecify.annotations.Nullable;
+
+import java.security.NoSuchAlgorithmException;
+import java.util.Map;
+
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.NameCallback;
+import javax.security.sasl.SaslException;
+
+/// One client who proves with SCRAM that it knows a password, by Kafka's own classes. Event loop only.
+final class ScramExchange {
+
+    private final ScramMechanism mechanism;
+    private final AccessControl access;
+    private final ScramSaslServer server;
+
+    /// @param name one of [ScramMechanism#mechanismNames]
+    ScramExchange(String name, AccessControl access) {
+        this.mechanism = ScramMechanism.forMechanismName(name);
+        this.access = access;
+        try {
+            this.server = new ScramSaslServer(mechanism, Map.of(), this::lookUpCredential);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has " + mechanism.hashAlgorithm(), e);
+        }
+    }
+
+    private void lookUpCredential(Callback[] callbacks) {
+        String user = "";
+        for (Callback callback : callbacks) {
+            if (callback instanceof NameCallback name) {
+                user = name.getDefaultName();
+            } else if (callback instanceof ScramCredentialCallback credentialCallback) {
+                for (ScramSecret secret : access.scramSecrets(user)) {
+                    if (secret.mechanism().equals(mechanism.mechanismName())) {
+                        credentialCallback.scramCredential(
+                                new ScramCredential(
+                                        secret.salt(),
+                                        secret.storedKey(),
+                                        secret.serverKey(),
+                                        secret.iterations()));
+                    }
+                }
+            }
+        }
+    }
+
+    /// The answer to a token; `null` if it proves nothing.
+    byte @Nullable [] evaluate(byte[] token) {
+        try {
+            return server.evaluateResponse(token);
+        } catch (SaslException | SaslAuthenticationException e) {
+            return null;
+        }
+    }
+
+    /// Who has proven it; `null`: not yet.
+    @Nullable String authenticatedUser() {
+        return server.isComplete() ? server.getAuthorizationID() : null;
+    }
+}

@@ -1,0 +1,49 @@
+package io.mainstay.head.kafka;
+
+import io.mainstay.log.api.TopicStore;
+import io.mainstay.log.api.TopicView;
+import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
+import io.mainstay.log.coordinator.TransactionCoordinator;
+
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+import java.util.UUID;
+
+/// Topics as requests name them: newer ones by id, older ones by name.
+record TopicResolver(TopicStore logs) {
+
+    /// @param version of the request
+    /// @param sinceIds the first version that has ids
+    @Nullable TopicView find(short version, int firstVersionWithIds, String name, Uuid id) {
+        return version >= firstVersionWithIds
+                ? logs.topics()
+                        .topic(new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits()))
+                : logs.topics().topic(name);
+    }
+
+    /// Whether a topic is the node's own: nobody else writes to it or deletes it.
+    static boolean isInternal(String name) {
+        return name.equals(ConsumerGroupCoordinator.TOPIC) || name.equals(TransactionCoordinator.TOPIC);
+    }
+
+    /// What is said of a topic that was not found.
+    static Errors notFoundError(short version, int firstVersionWithIds) {
+        return version >= firstVersionWithIds ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+
+    static Uuid id(TopicView topic) {
+        return new Uuid(topic.id().getMostSignificantBits(), topic.id().getLeastSignificantBits());
+    }
+
+    /// Compares the epoch that a client knows with that of who leads now.
+    ///
+    /// @param known -1: the client does not say
+    static Errors epochError(int clientEpoch, int leaderEpoch) {
+        if (clientEpoch == -1 || clientEpoch == leaderEpoch) {
+            return Errors.NONE;
+        }
+        return clientEpoch < leaderEpoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
+    }
+}

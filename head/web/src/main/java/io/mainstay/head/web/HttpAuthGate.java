@@ -1,0 +1,130 @@
+package io.mainstay.head.web;
+
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.GuestRule;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.AuthResult;
+import io.vertx.core.Context;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Lets a request pass with its principal, or has it refused: 401 without good credentials, 503 where none can be checked now.
+///
+/// At most [#MAX_PENDING] slow checks are under way, so that a flood of wrong passwords costs their senders an answer and not the node its
+/// memory. Thread-safe; `then` runs on the request's event loop.
+public final class HttpAuthGate {
+
+    /// Slow checks under way at once.
+    public static final int MAX_PENDING = 256;
+
+    private static final Logger LOG = LoggerFactory.getLogger(HttpAuthGate.class);
+    private static final String MISSING_CREDENTIALS =
+            "This node has users: send the credentials of one, Basic or a token as Bearer.";
+    private static final String INVALID_CREDENTIALS = "User and password, or the token, are not known here.";
+    private static final String BUSY =
+            "Too many passwords are being checked; try again in a second.";
+
+    private final Authenticator authenticator;
+    private final RejectionHandler rejectionHandler;
+    private final AtomicInteger pending = new AtomicInteger();
+
+    /// How a head says no. Called on the request's event loop, before the body is read.
+    public interface RejectionHandler {
+
+        /// @param status 401 or 503
+        void reject(HttpServerRequest request, int status, String message);
+    }
+
+    public HttpAuthGate(Authenticator authenticator, RejectionHandler rejectionHandler) {
+        this.authenticator = authenticator;
+        this.rejectionHandler = rejectionHandler;
+    }
+
+    /// With answers in plain text.
+    ///
+    /// @param realm shown by browsers beside the password field
+    public HttpAuthGate(Authenticator authenticator, String realm) {
+        this(authenticator, plainText(challenge(realm)));
+    }
+
+    private static RejectionHandler plainText(String challenge) {
+        return (request, status, message) -> {
+            if (status == 401) {
+                request.response().putHeader("WWW-Authenticate", challenge);
+            }
+            HttpResponses.reject(request, status, message);
+        };
+    }
+
+    /// The challenge for passwords, RFC 7617.
+    public static String challenge(String realm) {
+        return "Basic realm=\"" + realm + "\", charset=\"UTF-8\"";
+    }
+
+    /// Call it before the body is read, on the request's event loop.
+    public void authenticate(HttpServerRequest request, Handler<ClientPrincipal> onAuthenticated) {
+        AuthCredentials credentials =
+                AuthCredentials.parse(request.headers().get(HttpHeaders.AUTHORIZATION));
+        if (credentials == null) {
+            if (authenticator.isRequired()) {
+                rejectionHandler.reject(request, 401, MISSING_CREDENTIALS);
+            } else {
+                onAuthenticated.handle(ClientPrincipal.ANONYMOUS);
+            }
+            return;
+        }
+        AuthResult fastResult = authenticator.checkFast(credentials);
+        if (fastResult instanceof AuthResult.NeedsFullCheck) {
+            checkAsync(request, credentials, onAuthenticated);
+        } else {
+            onAuthResult(request, fastResult, onAuthenticated);
+        }
+    }
+
+    private void checkAsync(HttpServerRequest request, AuthCredentials credentials, Handler<ClientPrincipal> onAuthenticated) {
+        if (pending.incrementAndGet() > MAX_PENDING) {
+            pending.decrementAndGet();
+            rejectionHandler.reject(request, 503, BUSY);
+            return;
+        }
+        Context loop = Vertx.currentContext();
+        request.pause();
+        authenticator.check(
+                credentials,
+                result -> {
+                    pending.decrementAndGet();
+                    if (result instanceof AuthResult.Denied) {
+                        // As many lines as passwords can be hashed in a second, however many come.
+                        LOG.warn("Refused {} from {}", credentials, request.remoteAddress());
+                    }
+                    loop.runOnContext(
+                            ignored -> {
+                                onAuthResult(request, result, onAuthenticated);
+                                request.resume();
+                            });
+                });
+    }
+
+    private void onAuthResult(HttpServerRequest request, AuthResult result, Handler<ClientPrincipal> onAuthenticated) {
+        switch (result) {
+            case AuthResult.Granted granted -> {
+                if (GuestRule.isAllowed(granted.principal().name(), RemoteAddresses.of(request))) {
+                    onAuthenticated.handle(granted.principal());
+                } else {
+                    rejectionHandler.reject(request, 401, INVALID_CREDENTIALS);
+                }
+            }
+            case AuthResult.Denied denied -> rejectionHandler.reject(request, 401, INVALID_CREDENTIALS);
+            case AuthResult.NeedsFullCheck unsure -> rejectionHandler.reject(request, 503, BUSY);
+            case AuthResult.Unavailable unavailable -> rejectionHandler.reject(request, 503, BUSY);
+        }
+    }
+}
