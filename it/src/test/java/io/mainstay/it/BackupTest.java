@@ -9,9 +9,9 @@ import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.server.Main;
-import io.mainstay.server.node.Node;
+import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterAll;
@@ -82,7 +82,7 @@ class BackupTest {
     private static Ended run(String... arguments) {
         StringWriter said = new StringWriter();
         PrintWriter to = new PrintWriter(said, true);
-        int code = Main.commandLine(Node::start).setOut(to).setErr(to).execute(arguments);
+        int code = Main.commandLine(ServerNode::start).setOut(to).setErr(to).execute(arguments);
         return new Ended(code, said.toString());
     }
 
@@ -244,7 +244,7 @@ class BackupTest {
                             .getBytes(StandardCharsets.US_ASCII));
             InputStream in = socket.getInputStream();
             assertThat(new String(in.readNBytes(12), StandardCharsets.US_ASCII)).endsWith(" 200");
-            assertThat(Http.get(node.httpUrl() + "/api/v1/backup").body())
+            assertThat(TestHttp.get(node.httpUrl() + "/api/v1/backup").body())
                     .contains("is being made already");
         }
         Conditions.await(

@@ -10,7 +10,7 @@ import io.mainstay.client.Selector;
 import io.mainstay.client.Subscription;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.FaultProxy;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterAll;
@@ -72,7 +72,7 @@ class BothProtocolsTest {
     }
 
     private static String metrics() throws Exception {
-        return Http.get(node.httpUrl() + "/metrics").body();
+        return TestHttp.get(node.httpUrl() + "/metrics").body();
     }
 
     private static MainstayClient client(int port) {
@@ -163,11 +163,11 @@ class BothProtocolsTest {
                     .acknowledged()
                     .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             assertThat(eureka.status("ORDERS", "s-1")).isEqualTo(200);
-            proxy.refuse();
-            proxy.cut();
+            proxy.refuseConnections();
+            proxy.resetConnections();
             Conditions.await("the eviction", PATIENCE, () -> eureka.status("ORDERS", "s-1") == 404);
             awaitNoStream("s-1");
-            proxy.accept();
+            proxy.acceptConnections();
             Conditions.await("its return", PATIENCE, () -> eureka.status("ORDERS", "s-1") == 200);
             awaitStream("s-1", InstanceStatus.UP);
         }
@@ -189,7 +189,7 @@ class BothProtocolsTest {
     /// An operator's word over Eureka's own call.
     private int override(String method, String id) throws IOException, InterruptedException {
         String value = method.equals("PUT") ? "OUT_OF_SERVICE" : "UP";
-        return Http.call(method, url(id) + "/status?value=" + value, "").status();
+        return TestHttp.call(method, url(id) + "/status?value=" + value, "").status();
     }
 
     private String url(String id) {
@@ -197,7 +197,7 @@ class BothProtocolsTest {
     }
 
     private String shown(String id) throws IOException, InterruptedException {
-        return Http.get(url(id)).body();
+        return TestHttp.get(url(id)).body();
     }
 
     private static String statusIn(String shown) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import java.io.IOException;
@@ -65,8 +65,8 @@ final class CallsUnderARoute {
     }
 
     private static void put(NodeProcess node, String route, String json) throws Exception {
-        Http.Answer answer =
-                Http.call("PUT", node.httpUrl() + "/api/v1/gateway/routes/" + route, json);
+        TestHttp.Response answer =
+                TestHttp.call("PUT", node.httpUrl() + "/api/v1/gateway/routes/" + route, json);
         assertThat(answer.status()).as(answer.body()).isLessThan(300);
     }
 
@@ -76,8 +76,8 @@ final class CallsUnderARoute {
         List<String> attempts = new CopyOnWriteArrayList<>();
         HttpServer stock = stock(calls, attempts);
         try {
-            Http.Answer registered =
-                    Http.call(
+            TestHttp.Response registered =
+                    TestHttp.call(
                             "PUT",
                             node.httpUrl() + "/api/v1/registry/instances/STOCK/one",
                             "{\"host\":\"localhost\",\"ip\":\"127.0.0.1\",\"port\":%d}"
@@ -94,7 +94,7 @@ final class CallsUnderARoute {
             for (String client : CLIENTS) {
                 calls.set(0);
                 attempts.clear();
-                Http.call("GET", address(application, client), "", "*/*", "X-Attempt", "4");
+                TestHttp.call("GET", address(application, client), "", "*/*", "X-Attempt", "4");
                 assertThat(attempts)
                         .as("%s, for a request that is repeated", client)
                         .isEqualTo(List.of("4"));
@@ -122,8 +122,8 @@ final class CallsUnderARoute {
         }
     }
 
-    private static Http.Answer item(String application, String client) throws Exception {
-        return Http.get(address(application, client));
+    private static TestHttp.Response item(String application, String client) throws Exception {
+        return TestHttp.get(address(application, client));
     }
 
     private static String address(String application, String client) {

@@ -3,7 +3,7 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterAll;
@@ -44,7 +44,7 @@ class CommandsTest {
     }
 
     private static String get(String path) throws Exception {
-        return Http.call("GET", node.httpUrl() + "/api/v1/" + path, "").body();
+        return TestHttp.call("GET", node.httpUrl() + "/api/v1/" + path, "").body();
     }
 
     @Test
@@ -86,7 +86,7 @@ class CommandsTest {
                 "the tail's queue",
                 PATIENCE,
                 () -> get("messaging/bindings").contains("mainstay.tail."));
-        Http.call(
+        TestHttp.call(
                 "POST",
                 node.httpUrl() + "/api/v1/messaging/publish",
                 "{\"exchange\":\"amq.topic\",\"routingKey\":\"a.b\",\"payload\":\"hello\"}");
@@ -108,7 +108,7 @@ class CommandsTest {
                 "a change",
                 PATIENCE,
                 () -> {
-                    Http.call(
+                    TestHttp.call(
                             "PUT",
                             node.httpUrl()
                                     + "/api/v1/registry/instances/orders/o-"

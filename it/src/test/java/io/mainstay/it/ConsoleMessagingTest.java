@@ -12,7 +12,7 @@ import com.rabbitmq.client.MessageProperties;
 import com.rabbitmq.client.ShutdownSignalException;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterAll;
@@ -59,7 +59,7 @@ class ConsoleMessagingTest {
         node = NodeProcess.start(folder);
         String users = node.httpUrl() + "/api/v1/users/";
         String body = "{\"password\":\"" + PASSWORD + "\"}";
-        assertThat(Http.call("PUT", users + "root", body).status()).isEqualTo(201);
+        assertThat(TestHttp.call("PUT", users + "root", body).status()).isEqualTo(201);
         browser.go(node.httpUrl());
         signIn("root");
         for (String role : List.of("OPERATOR", "VIEWER")) {
@@ -505,7 +505,7 @@ class ConsoleMessagingTest {
                         node.httpUrl() + "/api/v1/messaging/consumers?queue=history");
         assertThat(String.valueOf(shown)).contains("\"nextOffset\":7,\"lag\":5");
         String stock =
-                Http.call(
+                TestHttp.call(
                                 "GET",
                                 "http://127.0.0.1:" + node.managementPort() + "/api/consumers",
                                 "",

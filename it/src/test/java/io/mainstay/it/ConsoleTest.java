@@ -6,8 +6,8 @@ import io.mainstay.client.ClientOptions;
 import io.mainstay.client.MainstayClient;
 import io.mainstay.client.Selector;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.transactions.client.TransactionClient;
 
@@ -127,8 +127,8 @@ class ConsoleTest {
         String routes = node.httpUrl() + "/api/v1/gateway/routes/";
         String route =
                 "{\"uri\":\"no://op\",\"predicates\":[\"Path=/orders/{id}\"%s],\"filters\":[\"%s\"]}";
-        Http.call("PUT", routes + "beta", route.formatted(",\"Header=X-Beta\"", "PrefixPath=/b"));
-        Http.call("PUT", routes + "orders", route.formatted("", "SetRequestHeader=X-Id,{id}"));
+        TestHttp.call("PUT", routes + "beta", route.formatted(",\"Header=X-Beta\"", "PrefixPath=/b"));
+        TestHttp.call("PUT", routes + "orders", route.formatted("", "SetRequestHeader=X-Id,{id}"));
         try {
             browser.click("Routes");
             browser.awaitText("h1", "Routes");
@@ -140,15 +140,15 @@ class ConsoleTest {
             browser.awaitText(".outcome li", "does not fit Header=X-Beta");
             assertThat(browser.complaints()).isEmpty();
         } finally {
-            Http.call("DELETE", routes + "beta", "");
-            Http.call("DELETE", routes + "orders", "");
+            TestHttp.call("DELETE", routes + "beta", "");
+            TestHttp.call("DELETE", routes + "orders", "");
         }
     }
 
     /// Its service does not answer: somebody has it undone, and says that this was done by hand.
     @Test
     void aTransactionThatIsHeldUpIsMended() throws Exception {
-        String nobody = "http://127.0.0.1:" + HeldPorts.take();
+        String nobody = "http://127.0.0.1:" + ReservedPorts.reserve();
         TransactionClient.to("http://127.0.0.1:" + node.dtmPort())
                 .saga("order-<b>4711</b>")
                 .step(nobody + "/take", nobody + "/put-back", "{}")
@@ -288,7 +288,7 @@ class ConsoleTest {
                 EurekaCalls.instance(app, id, LEASE_SECONDS, "")
                         .replace("\"zone\":\"a\"", "\"note\":\"" + metadata + "\"");
         String path = URLEncoder.encode(app, StandardCharsets.UTF_8).replace("+", "%20");
-        assertThat(Http.call("POST", node.eurekaUrl() + "apps/" + path, instance).status())
+        assertThat(TestHttp.call("POST", node.eurekaUrl() + "apps/" + path, instance).status())
                 .isEqualTo(204);
 
         browser.click("Registry");
@@ -372,7 +372,7 @@ class ConsoleTest {
     }
 
     private static String seenByClients() throws Exception {
-        return Http.call("GET", node.eurekaUrl() + "apps/ORDERS", "", "application/json").body();
+        return TestHttp.call("GET", node.eurekaUrl() + "apps/ORDERS", "", "application/json").body();
     }
 
     @Test
@@ -404,7 +404,7 @@ class ConsoleTest {
         assertThat(browser.complaints()).isEmpty();
     }
 
-    private static void await(String what, Conditions.Holds holds) {
+    private static void await(String what, Conditions.Condition holds) {
         Conditions.await(what, Duration.ofSeconds(60), holds);
     }
 
@@ -509,7 +509,7 @@ class ConsoleTest {
     void usersOfMessagingSignInForMessagingOnly() throws Exception {
         try (NodeProcess open = NodeProcess.start(folder.resolve("open"))) {
             var made =
-                    Http.call(
+                    TestHttp.call(
                             "PUT",
                             "http://localhost:" + open.managementPort() + "/api/users/boss",
                             "{\"password\":\"boss password\",\"tags\":\"administrator\"}",
@@ -536,7 +536,7 @@ class ConsoleTest {
     private static void signsInAndOut(String url) throws Exception {
         browser.awaitNoText("header button", "Sign out");
         String users = url + "/api/v1/users/";
-        assertThat(Http.call("PUT", users + "root", "{\"password\":\"root password\"}").status())
+        assertThat(TestHttp.call("PUT", users + "root", "{\"password\":\"root password\"}").status())
                 .isEqualTo(201);
 
         // The page that was open to everybody is so no more.
@@ -581,7 +581,7 @@ class ConsoleTest {
         // What was known stays, and says how old it is.
         browser.awaitText(SERVICES, "ORDERS");
 
-        node.startAgain();
+        node.restart();
         browser.awaitNoText("[role=alert]", "Connection lost.");
         assertThat(eureka.register("PAYMENT", "payment-1", LEASE_SECONDS)).isEqualTo(204);
         browser.awaitText(SERVICES, "PAYMENT");

@@ -3,10 +3,10 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.StockService;
+import io.mainstay.testkit.DemoServiceProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,8 +41,8 @@ class DeadInstancesTest {
     void instancesWhosePortsRefuseLeaveAndAStockClientSeesIt() throws Exception {
         try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
                 Socket refusing = refusing();
-                StockService alive =
-                        StockService.launch(
+                DemoServiceProcess alive =
+                        DemoServiceProcess.launch(
                                 JavaProcess.sameJava(),
                                 Examples.demoService(),
                                 folder,
@@ -60,10 +60,10 @@ class DeadInstancesTest {
                     SOON,
                     () ->
                             calls.status("INVENTORY", "dead0") == 404
-                                    && alive.sees().equals(Set.of(alive.id())));
+                                    && alive.visibleInstances().equals(Set.of(alive.id())));
             assertThat(node.process().log())
                     .contains("Evictions are held, as too many", "INVENTORY (9 of 10 silent)");
-            assertThat(Http.get(node.httpUrl() + "/api/v1/overview").body())
+            assertThat(TestHttp.get(node.httpUrl() + "/api/v1/overview").body())
                     .contains("\"protection\":{\"state\":\"");
         }
     }

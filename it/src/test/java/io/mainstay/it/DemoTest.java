@@ -42,7 +42,7 @@ class DemoTest {
                                         "--service-dir",
                                         Examples.demoService().toString()),
                                 folder.resolve("demo.log")))) {
-            Conditions.await("the end of the demo", Duration.ofMinutes(20), () -> !demo.alive());
+            Conditions.await("the end of the demo", Duration.ofMinutes(20), () -> !demo.isAlive());
             assertThat(demo.exitCode()).as(demo.log()).isZero();
             assertThat(demo.log()).contains("Every check held.");
         }

@@ -32,7 +32,7 @@ class DubboTest {
             one.process().kill();
             awaitProviders(follower, "two");
             node.kill();
-            node.startAgain();
+            node.restart();
             try (SpringProgram three = launch(node, "three", "provide", "three")) {
                 awaitProviders(follower, "three two");
             }

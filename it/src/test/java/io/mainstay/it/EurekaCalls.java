@@ -1,6 +1,6 @@
 package io.mainstay.it;
 
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -42,27 +42,27 @@ public record EurekaCalls(String url) {
     /// Registers an instance; the status of the answer, 204 if it was taken.
     public int register(String app, String id, int leaseSeconds)
             throws IOException, InterruptedException {
-        return Http.call("POST", url + "apps/" + app, instance(app, id, leaseSeconds, "")).status();
+        return TestHttp.call("POST", url + "apps/" + app, instance(app, id, leaseSeconds, "")).status();
     }
 
     /// As the other method, for a service that listens on a port of its own.
     int register(String app, String id, int leaseSeconds, int port)
             throws IOException, InterruptedException {
         String body = instance(app, id, leaseSeconds, "").replace("\"$\":8080", "\"$\":" + port);
-        return Http.call("POST", url + "apps/" + app, body).status();
+        return TestHttp.call("POST", url + "apps/" + app, body).status();
     }
 
     int renew(String app, String id) throws IOException, InterruptedException {
-        return Http.call("PUT", url + "apps/" + app + "/" + id + "?status=UP", "").status();
+        return TestHttp.call("PUT", url + "apps/" + app + "/" + id + "?status=UP", "").status();
     }
 
     int cancel(String app, String id) throws IOException, InterruptedException {
-        return Http.call("DELETE", url + "apps/" + app + "/" + id, "").status();
+        return TestHttp.call("DELETE", url + "apps/" + app + "/" + id, "").status();
     }
 
     /// Cancels all instances, whatever their names.
     void cancelAll() throws IOException, InterruptedException {
-        Matcher matcher = APP.matcher(Http.get(url + "apps/").body());
+        Matcher matcher = APP.matcher(TestHttp.get(url + "apps/").body());
         while (matcher.find()) {
             cancel(inPath(matcher.group(2)), inPath(matcher.group(1)));
         }
@@ -73,12 +73,12 @@ public record EurekaCalls(String url) {
     }
 
     int status(String app, String id) throws IOException, InterruptedException {
-        return Http.get(url + "apps/" + app + "/" + id).status();
+        return TestHttp.get(url + "apps/" + app + "/" + id).status();
     }
 
     /// Ids of all instances in a full fetch.
     Set<String> ids() throws IOException, InterruptedException {
-        Http.Answer answer = Http.get(url + "apps/");
+        TestHttp.Response answer = TestHttp.get(url + "apps/");
         if (answer.status() != 200) {
             throw new IOException("HTTP status " + answer.status() + " for a full fetch");
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.transactions.Branches;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.transactions.client.Barrier;
 import io.mainstay.transactions.client.Tcc;
@@ -57,13 +57,13 @@ class GlobalTransactionsTest {
         shop.close();
     }
 
-    private static Http.Answer post(String call, String json) throws Exception {
-        return Http.call(
+    private static TestHttp.Response post(String call, String json) throws Exception {
+        return TestHttp.call(
                 "POST", "http://127.0.0.1:%d/api/dtmsvr/%s".formatted(node.dtmPort(), call), json);
     }
 
     private static String shown(String gid) throws Exception {
-        return Http.get(node.httpUrl() + "/api/v1/transactions/" + gid).body();
+        return TestHttp.get(node.httpUrl() + "/api/v1/transactions/" + gid).body();
     }
 
     private static void awaitStatus(String gid, String status) {
@@ -137,8 +137,8 @@ class GlobalTransactionsTest {
         shop.answer("/outage", 200);
         String reset =
                 "http://127.0.0.1:%d/api/dtmsvr/resetCronTime?timeout=".formatted(node.dtmPort());
-        assertThat(Http.get(reset + 1_000_000).body()).contains("\"succeed_count\":0");
-        assertThat(Http.get(reset + 7_200).body()).contains("\"succeed_count\":1");
+        assertThat(TestHttp.get(reset + 1_000_000).body()).contains("\"succeed_count\":0");
+        assertThat(TestHttp.get(reset + 7_200).body()).contains("\"succeed_count\":1");
         awaitStatus("outage", "succeeded");
     }
 
@@ -206,8 +206,8 @@ class GlobalTransactionsTest {
         assertThat(shop.paths("lost")).containsExactly("/no");
     }
 
-    private static Http.Answer topic(String method, String call) throws Exception {
-        return Http.call(
+    private static TestHttp.Response topic(String method, String call) throws Exception {
+        return TestHttp.call(
                 method, "http://127.0.0.1:%d/api/dtmsvr/%s".formatted(node.dtmPort(), call), "");
     }
 
@@ -245,8 +245,8 @@ class GlobalTransactionsTest {
 
     @Test
     void branchesAreFoundByTheNameOfTheirService() throws Exception {
-        Http.Answer registered =
-                Http.call(
+        TestHttp.Response registered =
+                TestHttp.call(
                         "PUT",
                         node.httpUrl() + "/api/v1/registry/instances/STOCK/stock-1",
                         "{\"host\":\"127.0.0.1\",\"ip\":\"127.0.0.1\",\"port\":%d,\"status\":\"UP\"}"
@@ -339,7 +339,7 @@ class GlobalTransactionsTest {
                         "{\"gid\":\"x\",\"trans_type\":\"msg\"}",
                         List.of("prepare", "query_prepared is missing"));
         for (var each : bad.entrySet()) {
-            Http.Answer answer = post(each.getValue().getFirst(), each.getKey());
+            TestHttp.Response answer = post(each.getValue().getFirst(), each.getKey());
             assertThat(answer.body()).as(each.getKey()).contains(each.getValue().getLast());
             assertThat(answer.status()).as(each.getKey()).isEqualTo(400);
         }

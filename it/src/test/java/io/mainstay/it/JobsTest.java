@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -49,24 +49,24 @@ class JobsTest {
                     "{\"schedule\":\"%s\",\"target\":\"%s\",\"payload\":\"{\\\"shop\\\":7}\"}";
             String jobs = node.httpUrl() + "/api/v1/jobs/";
             Instant time = Instant.now().plusSeconds(3);
-            assertThat(Http.call("PUT", jobs + "opening", wish.formatted(time, target)).status())
+            assertThat(TestHttp.call("PUT", jobs + "opening", wish.formatted(time, target)).status())
                     .isEqualTo(200);
-            assertThat(Http.call("PUT", jobs + "yearly", wish.formatted("0 0 1 1 *", target)))
+            assertThat(TestHttp.call("PUT", jobs + "yearly", wish.formatted("0 0 1 1 *", target)))
                     .extracting(answer -> answer.status())
                     .isEqualTo(200);
-            assertThat(Http.call("PUT", jobs + "bad", wish.formatted("soon", target)).body())
+            assertThat(TestHttp.call("PUT", jobs + "bad", wish.formatted("soon", target)).body())
                     .contains("'soon'");
 
             node.kill();
-            node.startAgain();
+            node.restart();
 
             Conditions.await("the call of the job", SOON, () -> !heard.isEmpty());
             Conditions.await(
                     "that it is over",
                     SOON,
-                    () -> Http.get(node.httpUrl() + "/api/v1/jobs").body().contains("job-opening"));
+                    () -> TestHttp.get(node.httpUrl() + "/api/v1/jobs").body().contains("job-opening"));
             assertThat(heard).containsExactly("{\"shop\":7}");
-            assertThat(Http.call("DELETE", node.httpUrl() + "/api/v1/jobs/yearly", "").status())
+            assertThat(TestHttp.call("DELETE", node.httpUrl() + "/api/v1/jobs/yearly", "").status())
                     .isEqualTo(200);
         } finally {
             service.stop(0);

@@ -3,7 +3,7 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ class JsClientTest {
                 // For this client an instance is its host and its port.
                 String second =
                         EurekaCalls.instance("SHOP", "shop-2", 600, "").replace("8080", "8081");
-                assertThat(Http.call("POST", calls.url() + "apps/SHOP", second).status())
+                assertThat(TestHttp.call("POST", calls.url() + "apps/SHOP", second).status())
                         .isEqualTo(204);
                 awaitSaid(log, "sees [shop-1 shop-2]");
                 // Its lease of eight seconds lives by its beats.

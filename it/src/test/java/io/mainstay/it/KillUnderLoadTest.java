@@ -47,7 +47,7 @@ class KillUnderLoadTest {
                 for (Thread client : clients) {
                     client.join();
                 }
-                node.startAgain();
+                node.restart();
 
                 Set<String> missing = new TreeSet<>(acknowledged);
                 missing.removeAll(calls.ids());

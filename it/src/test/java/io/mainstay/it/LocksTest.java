@@ -9,7 +9,7 @@ import io.mainstay.client.lock.IdGenerator;
 import io.mainstay.client.lock.LockClient;
 import io.mainstay.client.lock.SharedCache;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterAll;
@@ -54,8 +54,8 @@ class LocksTest {
         node.close();
     }
 
-    private static Http.Answer call(String method, String path, String body) throws Exception {
-        return Http.call(method, node.httpUrl() + "/api/v1/coordination/" + path, body);
+    private static TestHttp.Response call(String method, String path, String body) throws Exception {
+        return TestHttp.call(method, node.httpUrl() + "/api/v1/coordination/" + path, body);
     }
 
     private static String field(String json, String name) {
@@ -85,7 +85,7 @@ class LocksTest {
         Matcher made =
                 Pattern.compile("\"(\\d+)\"")
                         .matcher(
-                                Http.call(
+                                TestHttp.call(
                                                 "POST",
                                                 node.httpUrl() + "/api/v1/coordination/ids",
                                                 "{\"count\":1000}")

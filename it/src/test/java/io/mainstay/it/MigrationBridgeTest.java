@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.EurekaServerProcess;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -42,7 +42,7 @@ class MigrationBridgeTest {
     void start() throws Exception {
         toPeer = new RecordingProxy();
         toNode = new RecordingProxy();
-        peer = peerOn(HeldPorts.take());
+        peer = peerOn(ReservedPorts.reserve());
         toPeer.target(peer.eurekaUrl());
         there = new EurekaCalls(peer.eurekaUrl());
         beats = new Beats();
@@ -107,7 +107,7 @@ class MigrationBridgeTest {
                     id + " to be " + status + " at " + side.url(),
                     SOON,
                     () ->
-                            Http.get(side.url() + "apps/" + app + "/" + id)
+                            TestHttp.get(side.url() + "apps/" + app + "/" + id)
                                     .body()
                                     .replace(" ", "")
                                     .contains("\"status\":\"" + status + "\""));
@@ -115,11 +115,11 @@ class MigrationBridgeTest {
     }
 
     private static int put(EurekaCalls side, String path) throws Exception {
-        return Http.call("PUT", side.url() + path, "").status();
+        return TestHttp.call("PUT", side.url() + path, "").status();
     }
 
     private static int delete(EurekaCalls side, String path) throws Exception {
-        return Http.call("DELETE", side.url() + path, "").status();
+        return TestHttp.call("DELETE", side.url() + path, "").status();
     }
 
     private void awaitBeats(RecordingProxy way, String id, int more) {
@@ -186,7 +186,7 @@ class MigrationBridgeTest {
         beats.stop("moved-1");
         beats.begin(there, "LEGACY", "legacy-1", LEASE_SECONDS);
         beats.begin(there, "LEGACY", "legacy-2", LEASE_SECONDS);
-        node.startAgain();
+        node.restart();
         beats.begin(here, "MOVED", "moved-1", LEASE_SECONDS);
         awaitBothHave("legacy-1", "legacy-2", "moved-1");
 

@@ -99,7 +99,7 @@ class MonitoringTest {
         connection = factory().newConnection();
         use(connection.createChannel());
         metrics =
-                Conditions.value(
+                Conditions.awaitValue(
                         "the figures of what was done",
                         SOON,
                         () -> {
@@ -323,7 +323,7 @@ class MonitoringTest {
     void aKilledNodeRemembersWhatWas() throws Exception {
         try (NodeProcess other = NodeProcess.start(folder.resolve("killed"))) {
             other.kill();
-            other.startAgain();
+            other.restart();
             assertThat(get(other.httpUrl() + "/api/v1/history"))
                     .contains("its last process was killed or broke off, last seen at 20");
         }

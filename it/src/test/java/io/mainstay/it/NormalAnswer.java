@@ -1,6 +1,6 @@
 package io.mainstay.it;
 
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -27,7 +27,7 @@ record NormalAnswer(int status, SortedSet<String> facts) {
                     "lastDirtyTimestamp",
                     "versions__delta");
 
-    static NormalAnswer of(Http.Answer answer) {
+    static NormalAnswer of(TestHttp.Response answer) {
         SortedSet<String> facts = new TreeSet<>();
         if ((answer.status() == 200 || answer.status() == 409) && answer.body().startsWith("{")) {
             collect("", JSON.readTree(answer.body()), facts);

@@ -3,10 +3,10 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.StockService;
+import io.mainstay.testkit.DemoServiceProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +36,7 @@ class OpenPortsTest {
     private static long beats(NodeProcess node) throws Exception {
         Matcher beats =
                 BEATS.matcher(
-                        Http.get(node.httpUrl() + "/api/v1/registry/services/INVENTORY").body());
+                        TestHttp.get(node.httpUrl() + "/api/v1/registry/services/INVENTORY").body());
         return beats.find() ? Long.parseLong(beats.group(1)) : -1;
     }
 
@@ -45,8 +45,8 @@ class OpenPortsTest {
             throws Exception {
         Program program = new Program(folder);
         try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
-                StockService inventory =
-                        StockService.launch(
+                DemoServiceProcess inventory =
+                        DemoServiceProcess.launch(
                                 JavaProcess.sameJava(),
                                 Examples.demoService(),
                                 folder,
@@ -60,7 +60,7 @@ class OpenPortsTest {
                             .encodeToString("guest:guest".getBytes(StandardCharsets.UTF_8));
             String management = "http://localhost:" + node.managementPort() + "/api/definitions";
             var loaded =
-                    Http.call(
+                    TestHttp.call(
                             "POST",
                             management,
                             DEFINITIONS,
@@ -68,12 +68,12 @@ class OpenPortsTest {
                             "Authorization",
                             "Basic " + guest);
             assertThat(loaded.status()).as(loaded.body()).isBetween(200, 204);
-            assertThat(Http.get(node.httpUrl() + "/api/v1/messaging/queues").status())
+            assertThat(TestHttp.get(node.httpUrl() + "/api/v1/messaging/queues").status())
                     .isEqualTo(401);
 
             long before = beats(node);
             Conditions.await("more beats", SOON, () -> beats(node) > before + 2);
-            assertThat(inventory.sees()).containsExactly(inventory.id());
+            assertThat(inventory.visibleInstances()).containsExactly(inventory.id());
             assertThat(inventory.process().log()).doesNotContainPattern("(?<![.:\\d])401(?!\\d)");
 
             Map<String, String> boss =
@@ -91,13 +91,13 @@ class OpenPortsTest {
             Program.Ended added = program.run(boss, "user", "add", "ann", "--role", "viewer");
             assertThat(added.exitCode()).as(added.err()).isZero();
             assertThat(added.err()).contains("Turned away", "INVENTORY (1)");
-            assertThat(Http.get(node.eurekaUrl() + "apps/").status()).isEqualTo(401);
+            assertThat(TestHttp.get(node.eurekaUrl() + "apps/").status()).isEqualTo(401);
 
             assertThat(program.run(boss, "access", "open", "eureka").exitCode()).isZero();
             assertThat(node.terminate()).isTrue();
-            node.startAgain();
-            assertThat(Http.get(node.eurekaUrl() + "apps/").status()).isEqualTo(200);
-            assertThat(Http.get(node.httpUrl() + "/api/v1/overview").status()).isEqualTo(401);
+            node.restart();
+            assertThat(TestHttp.get(node.eurekaUrl() + "apps/").status()).isEqualTo(200);
+            assertThat(TestHttp.get(node.httpUrl() + "/api/v1/overview").status()).isEqualTo(401);
         }
     }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mainstay.server.Main;
-import io.mainstay.server.node.Node;
+import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.transactions.client.TransactionClient;
 
@@ -71,7 +71,7 @@ class PausedBackupCopyTest {
                 Conditions.await("the job's time", LONG, () -> Instant.now().isAfter(overdue));
 
                 assertThat(calls).isEmpty();
-                assertThat(Http.get(paused.httpUrl() + "/api/v1/overview").body())
+                assertThat(TestHttp.get(paused.httpUrl() + "/api/v1/overview").body())
                         .contains("outgoing-calls-paused");
             }
             try (NodeProcess resumed = NodeProcess.start(copy)) {
@@ -79,7 +79,7 @@ class PausedBackupCopyTest {
                         "all calls",
                         LONG,
                         () -> calls.containsAll(List.of("/open", "/new", "/due")));
-                assertThat(Http.get(resumed.httpUrl() + "/api/v1/overview").body())
+                assertThat(TestHttp.get(resumed.httpUrl() + "/api/v1/overview").body())
                         .doesNotContain("outgoing-calls-paused");
             }
         } finally {
@@ -107,7 +107,7 @@ class PausedBackupCopyTest {
 
     /// A time that has passed on the way is rejected, and tried again.
     private static Instant putJobDueSoon(NodeProcess node, String target) {
-        return Conditions.value(
+        return Conditions.awaitValue(
                 "a job",
                 LONG,
                 () -> {
@@ -119,13 +119,13 @@ class PausedBackupCopyTest {
     private static boolean putJob(NodeProcess node, String name, String schedule, String target)
             throws Exception {
         String job = "{\"schedule\":\"%s\",\"target\":\"%s\"}".formatted(schedule, target);
-        return Http.call("PUT", node.httpUrl() + "/api/v1/jobs/" + name, job).status() == 200;
+        return TestHttp.call("PUT", node.httpUrl() + "/api/v1/jobs/" + name, job).status() == 200;
     }
 
     private static String run(String... arguments) {
         StringWriter output = new StringWriter();
         PrintWriter to = new PrintWriter(output, true);
-        int exitCode = Main.commandLine(Node::start).setOut(to).setErr(to).execute(arguments);
+        int exitCode = Main.commandLine(ServerNode::start).setOut(to).setErr(to).execute(arguments);
         assertThat(exitCode).as(output.toString()).isZero();
         return output.toString();
     }

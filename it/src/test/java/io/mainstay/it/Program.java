@@ -1,7 +1,7 @@
 package io.mainstay.it;
 
 import io.mainstay.testkit.JavaProcess;
-import io.mainstay.testkit.StartCache;
+import io.mainstay.testkit.AotStartCache;
 
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +70,7 @@ public record Program(Path folder) {
             line.addAll(List.of("env", "--default-signal=INT"));
         }
         line.add(JavaProcess.sameJava().toString());
-        line.addAll(StartCache.flags());
+        line.addAll(AotStartCache.flags());
         line.addAll(
                 List.of(
                         "-Xmx256m",

@@ -2,7 +2,7 @@ package io.mainstay.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -29,17 +29,17 @@ class RestartKeepsRegistrationsTest {
             }
             assertThat(calls.cancel("APP3", "i3")).isEqualTo(200);
             expected.remove("i3");
-            assertThat(Http.call("PUT", url(node, "i0/status?value=OUT_OF_SERVICE"), "").status())
+            assertThat(TestHttp.call("PUT", url(node, "i0/status?value=OUT_OF_SERVICE"), "").status())
                     .isEqualTo(200);
-            assertThat(Http.call("PUT", url(node, "i4/metadata?colour=green"), "").status())
+            assertThat(TestHttp.call("PUT", url(node, "i4/metadata?colour=green"), "").status())
                     .isEqualTo(200);
 
             assertThat(node.terminate()).as("SIGTERM ends it").isTrue();
-            node.startAgain();
+            node.restart();
             assertKept(node, calls, expected);
 
             node.kill();
-            node.startAgain();
+            node.restart();
             assertKept(node, calls, expected);
             assertThat(calls.renew("APP1", "i1")).as("its lease still runs").isEqualTo(200);
         }
@@ -49,9 +49,9 @@ class RestartKeepsRegistrationsTest {
             throws Exception {
         assertThat(calls.ids()).isEqualTo(expected);
         assertThat(calls.status("APP3", "i3")).as("cancelled").isEqualTo(404);
-        assertThat(Http.get(url(node, "i0")).body())
+        assertThat(TestHttp.get(url(node, "i0")).body())
                 .containsPattern("\"status\"\\s*:\\s*\"OUT_OF_SERVICE\"");
-        assertThat(Http.get(url(node, "i4")).body())
+        assertThat(TestHttp.get(url(node, "i4")).body())
                 .containsPattern("\"colour\"\\s*:\\s*\"green\"");
     }
 

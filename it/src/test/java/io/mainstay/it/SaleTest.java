@@ -51,7 +51,7 @@ class SaleTest {
     }
 
     private static void awaitEnd(JavaProcess sale) {
-        Conditions.await("the end of the sale", Duration.ofMinutes(15), () -> !sale.alive());
+        Conditions.await("the end of the sale", Duration.ofMinutes(15), () -> !sale.isAlive());
     }
 
     @Test
@@ -80,7 +80,7 @@ class SaleTest {
                 Browser browser = Browser.open()) {
             Pattern address = Pattern.compile("The sale: (\\S+)");
             String url =
-                    Conditions.value(
+                    Conditions.awaitValue(
                             "the address of the shop",
                             Duration.ofMinutes(5),
                             () -> {

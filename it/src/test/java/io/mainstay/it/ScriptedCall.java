@@ -1,6 +1,6 @@
 package io.mainstay.it;
 
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 
 import java.io.IOException;
 
@@ -14,16 +14,16 @@ import java.io.IOException;
 record ScriptedCall(
         String kind, String method, String path, String json, String accept, boolean copy) {
 
-    Http.Answer send(String eurekaUrl) throws IOException, InterruptedException {
+    TestHttp.Response send(String eurekaUrl) throws IOException, InterruptedException {
         return copy
-                ? Http.call(
+                ? TestHttp.call(
                         method,
                         eurekaUrl + path,
                         json,
                         accept,
                         "x-netflix-discovery-replication",
                         "true")
-                : Http.call(method, eurekaUrl + path, json, accept);
+                : TestHttp.call(method, eurekaUrl + path, json, accept);
     }
 
     @Override

@@ -85,8 +85,8 @@ class SpringAmqpTest {
                 int atKill = confirmed(order);
                 order.await("orders after it", () -> confirmed(order) > atKill);
                 node.kill();
-                assertThat(order.process().alive()).as("in the middle").isTrue();
-                node.startAgain();
+                assertThat(order.process().isAlive()).as("in the middle").isTrue();
+                node.restart();
                 order.awaitEnd();
                 assertThat(order.said("returned")).containsExactly("nobody");
                 assertThat(order.said("quote")).containsExactly("order pays 42");

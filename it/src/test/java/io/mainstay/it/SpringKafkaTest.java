@@ -48,8 +48,8 @@ class SpringKafkaTest {
                 int atKill = stored(order);
                 order.await("orders after it", () -> stored(order) > atKill);
                 node.kill();
-                assertThat(order.process().alive()).as("in the middle").isTrue();
-                node.startAgain();
+                assertThat(order.process().isAlive()).as("in the middle").isTrue();
+                node.restart();
                 order.awaitEnd();
             }
             other.await("all told", () -> told(other).size() >= COUNT);

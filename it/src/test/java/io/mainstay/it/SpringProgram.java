@@ -50,15 +50,15 @@ public record SpringProgram(JavaProcess process) implements AutoCloseable {
         return programs.stream().flatMap(program -> program.said(verb).stream()).toList();
     }
 
-    public void await(String what, Conditions.Holds condition) {
+    public void await(String what, Conditions.Condition condition) {
         Conditions.await(
                 process.name() + ": " + what,
                 SOON,
                 () -> {
-                    if (condition.holds()) {
+                    if (condition.isMet()) {
                         return true;
                     }
-                    if (!process.alive()) {
+                    if (!process.isAlive()) {
                         throw new AssertionError(process.name() + " ended:\n" + process.log());
                     }
                     return false;
@@ -74,7 +74,7 @@ public record SpringProgram(JavaProcess process) implements AutoCloseable {
     /// @throws AssertionError if it takes too long or its exit code is not 0
     public void awaitEnd() {
         try {
-            Conditions.await(process.name() + " to end", SOON, () -> !process.alive());
+            Conditions.await(process.name() + " to end", SOON, () -> !process.isAlive());
         } catch (AssertionError e) {
             throw new AssertionError(process.log(), e);
         }

@@ -3,11 +3,11 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.StockService;
+import io.mainstay.testkit.DemoServiceProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -26,8 +26,8 @@ class StarterApplicationsTest {
 
     @TempDir Path folder;
 
-    private StockService boot4(String name, NodeProcess node, String... more) {
-        return StockService.launchStreaming(
+    private DemoServiceProcess boot4(String name, NodeProcess node, String... more) {
+        return DemoServiceProcess.launchStreaming(
                 JavaProcess.sameJava(),
                 Examples.demoServiceStreaming(),
                 folder,
@@ -36,8 +36,8 @@ class StarterApplicationsTest {
                 more);
     }
 
-    private StockService boot3(String name, NodeProcess node) {
-        return StockService.launchStreaming(
+    private DemoServiceProcess boot3(String name, NodeProcess node) {
+        return DemoServiceProcess.launchStreaming(
                 JavaProcess.sameJava(),
                 Examples.demoServiceStreamingOlder(),
                 folder,
@@ -45,11 +45,11 @@ class StarterApplicationsTest {
                 node.grpcPort());
     }
 
-    private static Http.Answer order(StockService order, int number) throws Exception {
-        return Http.call("POST", order.url() + "/orders/" + number, "");
+    private static TestHttp.Response order(DemoServiceProcess order, int number) throws Exception {
+        return TestHttp.call("POST", order.url() + "/orders/" + number, "");
     }
 
-    private static void awaitOrders(StockService order) {
+    private static void awaitOrders(DemoServiceProcess order) {
         Conditions.await("an order", SOON, () -> order(order, 1).status() == 200);
     }
 
@@ -61,14 +61,14 @@ class StarterApplicationsTest {
         private final Thread thread;
         private volatile boolean ending;
 
-        Orders(StockService order) {
+        Orders(DemoServiceProcess order) {
             thread = Thread.ofVirtual().start(() -> run(order));
         }
 
-        private void run(StockService order) {
+        private void run(DemoServiceProcess order) {
             for (int number = 0; !ending; number++) {
                 try {
-                    Http.Answer answer = order(order, number);
+                    TestHttp.Response answer = order(order, number);
                     if (answer.status() != 200) {
                         failed.incrementAndGet();
                         failure.set(answer.body());
@@ -98,19 +98,19 @@ class StarterApplicationsTest {
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void bothLinesCallEachOtherThroughADrainAKillAndARestartOfTheNode() throws Exception {
         try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
-                StockService inventory = boot4("inventory", node);
-                StockService payment = boot3("payment", node);
-                StockService otherPayment = boot3("payment", node);
-                StockService notification =
-                        StockService.launch(
+                DemoServiceProcess inventory = boot4("inventory", node);
+                DemoServiceProcess payment = boot3("payment", node);
+                DemoServiceProcess otherPayment = boot3("payment", node);
+                DemoServiceProcess notification =
+                        DemoServiceProcess.launch(
                                 JavaProcess.sameJava(),
                                 Examples.demoService(),
                                 folder,
                                 "notification",
                                 node.eurekaUrl());
-                StockService order = boot4("order", node)) {
-            List<StockService> all = List.of(inventory, payment, otherPayment, notification, order);
-            for (StockService service : all) {
+                DemoServiceProcess order = boot4("order", node)) {
+            List<DemoServiceProcess> all = List.of(inventory, payment, otherPayment, notification, order);
+            for (DemoServiceProcess service : all) {
                 service.awaitStarted();
             }
             awaitOrders(order);
@@ -118,11 +118,11 @@ class StarterApplicationsTest {
             assertThat(calls.ids())
                     .as("one registry, whatever a client speaks")
                     .containsExactlyInAnyOrderElementsOf(
-                            all.stream().map(StockService::id).toList());
+                            all.stream().map(DemoServiceProcess::id).toList());
             Conditions.await(
                     "the Eureka application to see all",
                     SOON,
-                    () -> notification.sees().size() == all.size());
+                    () -> notification.visibleInstances().size() == all.size());
 
             try (Orders orders = new Orders(order)) {
                 orders.await(20);
@@ -136,7 +136,7 @@ class StarterApplicationsTest {
 
                 node.kill();
                 orders.await(20);
-                node.startAgain();
+                node.restart();
                 orders.await(20);
                 assertThat(orders.failed)
                         .as("while the node restarted: %s", orders.failure)
@@ -148,17 +148,17 @@ class StarterApplicationsTest {
 
             // Who comes after the restart is seen, and who is killed goes, by those who were there
             // before.
-            try (StockService otherInventory = boot3("inventory", node)) {
+            try (DemoServiceProcess otherInventory = boot3("inventory", node)) {
                 otherInventory.awaitStarted();
                 Conditions.await(
                         "the new one to be seen",
                         SOON,
-                        () -> order.sees().contains(otherInventory.id()));
+                        () -> order.visibleInstances().contains(otherInventory.id()));
                 inventory.process().kill();
                 Conditions.await(
                         "the killed one to be gone",
                         SOON,
-                        () -> !order.sees().contains(inventory.id()));
+                        () -> !order.visibleInstances().contains(inventory.id()));
                 assertThat(order(order, 1).body()).contains(otherInventory.id());
             }
         }
@@ -166,10 +166,10 @@ class StarterApplicationsTest {
 
     @Test
     void aGatewayAndFeignCallByName() throws Exception {
-        int port = HeldPorts.take();
+        int port = ReservedPorts.reserve();
         String url = "http://127.0.0.1:" + port;
         try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
-                StockService inventory = boot4("inventory", node);
+                DemoServiceProcess inventory = boot4("inventory", node);
                 JavaProcess gateway =
                         JavaProcess.start(
                                 new JavaProcess.Command(
@@ -192,17 +192,17 @@ class StarterApplicationsTest {
                         "an answer at " + path,
                         SOON,
                         () -> {
-                            if (!gateway.alive()) {
+                            if (!gateway.isAlive()) {
                                 throw new AssertionError(gateway.log());
                             }
-                            return Http.call("POST", url + path, "")
+                            return TestHttp.call("POST", url + path, "")
                                     .body()
                                     .contains(inventory.id());
                         });
             }
-            assertThat(Http.get(url + "/actuator/health").body())
+            assertThat(TestHttp.get(url + "/actuator/health").body())
                     .contains("\"mainstay\":{\"details\":{\"phase\":\"CONNECTED\"");
-            assertThat(Http.get(url + "/actuator/info").body())
+            assertThat(TestHttp.get(url + "/actuator/info").body())
                     .contains("\"inventory\":{\"instances\":1,\"up\":1,\"freshness\":\"LIVE\"");
             CallsUnderARoute.seen(node, url);
         }

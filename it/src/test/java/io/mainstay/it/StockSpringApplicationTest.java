@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.StockService;
+import io.mainstay.testkit.DemoServiceProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,22 +20,22 @@ class StockSpringApplicationTest {
 
     @TempDir Path folder;
 
-    private StockService launch(Path program, String name, NodeProcess node) {
-        return StockService.launch(JavaProcess.sameJava(), program, folder, name, node.eurekaUrl());
+    private DemoServiceProcess launch(Path program, String name, NodeProcess node) {
+        return DemoServiceProcess.launch(JavaProcess.sameJava(), program, folder, name, node.eurekaUrl());
     }
 
-    private static void awaitBothSee(StockService one, StockService other) {
+    private static void awaitBothSee(DemoServiceProcess one, DemoServiceProcess other) {
         Set<String> both = Set.of(one.id(), other.id());
-        for (StockService client : Set.of(one, other)) {
-            Conditions.await(client.id() + " to see both", SOON, () -> client.sees().equals(both));
+        for (DemoServiceProcess client : Set.of(one, other)) {
+            Conditions.await(client.id() + " to see both", SOON, () -> client.visibleInstances().equals(both));
         }
     }
 
     @Test
     void twoApplicationsSeeEachOtherAndARestartOfTheNodeTakesNothingFromThem() throws Exception {
         try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
-                StockService inventory = launch(Examples.demoService(), "inventory", node);
-                StockService payment = launch(Examples.demoServiceOlder(), "payment", node)) {
+                DemoServiceProcess inventory = launch(Examples.demoService(), "inventory", node);
+                DemoServiceProcess payment = launch(Examples.demoServiceOlder(), "payment", node)) {
             inventory.awaitStarted();
             payment.awaitStarted();
             awaitBothSee(inventory, payment);
@@ -43,18 +43,18 @@ class StockSpringApplicationTest {
             EurekaCalls calls = new EurekaCalls(node.eurekaUrl());
             long restartMs = System.currentTimeMillis();
             node.kill();
-            node.startAgain();
+            node.restart();
             assertThat(calls.ids()).containsExactlyInAnyOrder(inventory.id(), payment.id());
 
             // An instance that comes afterwards proves that both fetch from the restarted node.
-            try (StockService notification = launch(Examples.demoService(), "notification", node)) {
+            try (DemoServiceProcess notification = launch(Examples.demoService(), "notification", node)) {
                 notification.awaitStarted();
-                for (StockService client : Set.of(inventory, payment)) {
+                for (DemoServiceProcess client : Set.of(inventory, payment)) {
                     Conditions.await(
                             client.id() + " to see an instance that came after the restart",
                             SOON,
-                            () -> client.sees().contains(notification.id()));
-                    assertThat(client.sightings())
+                            () -> client.visibleInstances().contains(notification.id()));
+                    assertThat(client.discoveryEvents())
                             .as("nothing vanished for %s", client.id())
                             .noneMatch(seen -> !seen.present() && seen.atMs() >= restartMs);
                 }

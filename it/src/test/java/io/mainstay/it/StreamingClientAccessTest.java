@@ -29,7 +29,7 @@ class StreamingClientAccessTest {
 
     @Test
     void onlyWhoIsKnownGetsInAndWhoIsRemovedIsPutOut() throws Exception {
-        TestCertificate certificate = TestCertificate.make(folder.resolve("tls"), "EC");
+        TestCertificate certificate = TestCertificate.create(folder.resolve("tls"), "EC");
         Program program = new Program(folder);
         try (NodeProcess node =
                 NodeProcess.start(

@@ -180,9 +180,9 @@ class StreamingClientTest {
             views.forget();
             for (int round = 1; round <= 5; round++) {
                 if (round % 2 == 0) {
-                    proxy.finish();
+                    proxy.closeConnections();
                 } else {
-                    proxy.cut();
+                    proxy.resetConnections();
                 }
                 long wanted = round + 1;
                 await().atMost(LONG)
@@ -217,7 +217,7 @@ class StreamingClientTest {
             node.kill();
             await().atMost(LONG).until(() -> views.view().freshness() == Freshness.STALE);
             assertThat(WatchedViews.ids(views.view())).isEqualTo(all);
-            node.startAgain();
+            node.restart();
             views.await(all);
             assertThat(views.seen()).containsOnly(all);
             Registration late = owner.register(instance("again", "late"));
@@ -238,14 +238,14 @@ class StreamingClientTest {
                     MainstayClient.connect(options(proxy.port()).cacheDirectory(cache).build())) {
                 new WatchedViews(first, "cached").await(Set.of("a"));
             }
-            proxy.refuse();
+            proxy.refuseConnections();
             try (MainstayClient second =
                     MainstayClient.connect(options(proxy.port()).cacheDirectory(cache).build())) {
                 var views = second.subscribe("cached");
                 assertThat(views.awaitKnown(LONG).freshness()).isEqualTo(Freshness.STALE);
                 assertThat(WatchedViews.ids(views.view())).containsExactly("a");
                 done(owner.register(instance("cached", "b")));
-                proxy.accept();
+                proxy.acceptConnections();
                 await().atMost(LONG)
                         .until(
                                 () ->
@@ -306,9 +306,9 @@ class StreamingClientTest {
             for (int step = 0; step < 80; step++) {
                 String id = "i" + random.nextInt(12);
                 switch (random.nextInt(8)) {
-                    case 0 -> ownersProxy.cut();
-                    case 1 -> readersProxy.cut();
-                    case 2 -> readersProxy.finish();
+                    case 0 -> ownersProxy.resetConnections();
+                    case 1 -> readersProxy.resetConnections();
+                    case 2 -> readersProxy.closeConnections();
                     case 3, 4 -> {
                         Registration old = registered.remove(id);
                         if (old != null) {

@@ -3,7 +3,7 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +37,7 @@ class ThreeNodesTest {
     private NodeProcess start(String name, String... more) {
         List<String> settings = new ArrayList<>(List.of(more));
         settings.add("node.id=" + name);
-        settings.add("peer.port=" + HeldPorts.take());
+        settings.add("peer.port=" + ReservedPorts.reserve());
         nodes.add(NodeProcess.start(folder.resolve(name), settings.toArray(String[]::new)));
         return nodes.getLast();
     }
@@ -97,11 +97,11 @@ class ThreeNodesTest {
                 PATIENCE,
                 () -> ask(three, "status").out().contains("Node one does not answer"));
 
-        one.startAgain();
+        one.restart();
         awaitShown(one, "before", "at-three", "without-one");
         // The line with which it joined is a plain start from then on.
         assertThat(two.terminate()).isTrue();
-        two.startAgain();
+        two.restart();
         awaitShown(two, "before", "at-three", "without-one");
     }
 }

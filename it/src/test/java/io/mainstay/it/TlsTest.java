@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.StockService;
+import io.mainstay.testkit.DemoServiceProcess;
 import io.mainstay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ class TlsTest {
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC"})
     void commandsTrustTheCaTheyAreGivenAndNoOther(String algorithm) throws Exception {
-        TestCertificate certificate = TestCertificate.make(folder.resolve("tls"), algorithm);
+        TestCertificate certificate = TestCertificate.create(folder.resolve("tls"), algorithm);
         Program program = new Program(folder);
         try (NodeProcess node = start(certificate)) {
             assertThat(node.httpUrl()).startsWith("https://");
@@ -65,10 +65,10 @@ class TlsTest {
 
     @Test
     void aStockApplicationRegistersOverTls() throws Exception {
-        TestCertificate certificate = TestCertificate.make(folder.resolve("tls"), "RSA");
+        TestCertificate certificate = TestCertificate.create(folder.resolve("tls"), "RSA");
         try (NodeProcess node = start(certificate);
-                StockService inventory =
-                        StockService.launch(
+                DemoServiceProcess inventory =
+                        DemoServiceProcess.launch(
                                 JavaProcess.sameJava(),
                                 Examples.demoService(),
                                 folder,
@@ -83,13 +83,13 @@ class TlsTest {
             Conditions.await(
                     "the application to see itself",
                     SOON,
-                    () -> inventory.sees().equals(Set.of(inventory.id())));
+                    () -> inventory.visibleInstances().equals(Set.of(inventory.id())));
         }
     }
 
     @Test
     void aFileThatIsMissingIsNamed() throws Exception {
-        TestCertificate certificate = TestCertificate.make(folder.resolve("tls"), "EC");
+        TestCertificate certificate = TestCertificate.create(folder.resolve("tls"), "EC");
         Path missing = folder.resolve("missing.pem");
         Program.Ended ended =
                 new Program(folder)

@@ -3,10 +3,10 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.StockService;
+import io.mainstay.testkit.DemoServiceProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -34,7 +34,7 @@ class UsersTest {
     }
 
     private static int status(String url, String authorization) throws Exception {
-        return Http.call("GET", url, "", "application/json", "Authorization", authorization)
+        return TestHttp.call("GET", url, "", "application/json", "Authorization", authorization)
                 .status();
     }
 
@@ -44,13 +44,13 @@ class UsersTest {
         try (NodeProcess node = NodeProcess.start(folder.resolve("node"))) {
             String overview = node.httpUrl() + "/api/v1/overview";
             Map<String, String> env = Map.of("MAINSTAY_SERVER", node.httpUrl());
-            assertThat(Http.get(overview).status()).isEqualTo(200);
+            assertThat(TestHttp.get(overview).status()).isEqualTo(200);
 
             Program.Ended first = program.run(env, "user", "add", "root");
             assertThat(first.exitCode()).as(first.err()).isZero();
             String password = first.after("Password, shown this once:");
-            assertThat(Http.get(overview).status()).isEqualTo(401);
-            assertThat(Http.get(node.eurekaUrl() + "apps/").status()).isEqualTo(401);
+            assertThat(TestHttp.get(overview).status()).isEqualTo(401);
+            assertThat(TestHttp.get(node.eurekaUrl() + "apps/").status()).isEqualTo(401);
             assertThat(program.run(env, "user", "list").exitCode()).isEqualTo(4);
 
             Map<String, String> root =
@@ -68,9 +68,9 @@ class UsersTest {
                     .isZero();
 
             assertThat(node.terminate()).isTrue();
-            node.startAgain();
+            node.restart();
 
-            assertThat(Http.get(overview).status()).isEqualTo(401);
+            assertThat(TestHttp.get(overview).status()).isEqualTo(401);
             assertThat(status(overview, basic("root", password))).isEqualTo(200);
             assertThat(status(overview, bearer)).isEqualTo(200);
             assertThat(program.run(root, "user", "list").out())
@@ -87,18 +87,18 @@ class UsersTest {
         try (NodeProcess node = NodeProcess.start(folder.resolve("node"))) {
             String root = basic("root", "root password");
             String users = node.httpUrl() + "/api/v1/users/";
-            Http.call("PUT", users + "root", "{\"password\":\"root password\"}");
+            TestHttp.call("PUT", users + "root", "{\"password\":\"root password\"}");
             assertThat(addService(node, "shop", "")).isEqualTo(201);
             for (String team : Set.of("team-a", "team-b")) {
                 assertThat(addService(node, team, ",\"namespaces\":[\"" + team + "\"]"))
                         .isEqualTo(201);
             }
-            try (StockService inventory =
+            try (DemoServiceProcess inventory =
                             launch(node.eurekaUrl("shop", "shop-password"), "inventory");
-                    StockService payment = launch(teamUrl(node, "team-a", "team-a"), "payment");
-                    StockService thief = launch(node.eurekaUrl("shop", "wrong"), "thief");
-                    StockService stranger = launch(teamUrl(node, "team-a", "team-b"), "stranger")) {
-                for (StockService one : List.of(inventory, payment, thief, stranger)) {
+                    DemoServiceProcess payment = launch(teamUrl(node, "team-a", "team-a"), "payment");
+                    DemoServiceProcess thief = launch(node.eurekaUrl("shop", "wrong"), "thief");
+                    DemoServiceProcess stranger = launch(teamUrl(node, "team-a", "team-b"), "stranger")) {
+                for (DemoServiceProcess one : List.of(inventory, payment, thief, stranger)) {
                     one.awaitStarted();
                 }
                 eachSeesItsOwn(inventory, payment);
@@ -110,8 +110,8 @@ class UsersTest {
                         "the user of another namespace to be refused",
                         SOON,
                         () -> stranger.process().log().contains("403"));
-                assertThat(thief.sees()).isEmpty();
-                assertThat(stranger.sees()).isEmpty();
+                assertThat(thief.visibleInstances()).isEmpty();
+                assertThat(stranger.visibleInstances()).isEmpty();
                 for (String outside : List.of("/ns/team-b/eureka/", "/eureka/")) {
                     String url = node.eurekaUrl().replace("/eureka/", outside) + "apps/";
                     assertThat(status(url, basic("team-a", "team-a-password"))).isEqualTo(403);
@@ -119,14 +119,14 @@ class UsersTest {
 
                 // They go on with their beats after a restart, which knows no password by heart.
                 node.kill();
-                node.startAgain();
+                node.restart();
                 for (String path : List.of("INVENTORY", "PAYMENT?namespace=team-a")) {
                     String service = node.httpUrl() + "/api/v1/registry/services/" + path;
                     Conditions.await(
                             "a beat after the restart for " + path,
                             SOON,
                             () ->
-                                    Http.call(
+                                    TestHttp.call(
                                                     "GET",
                                                     service,
                                                     "",
@@ -152,7 +152,7 @@ class UsersTest {
     }
 
     private static int addService(NodeProcess node, String name, String more) throws Exception {
-        return Http.call(
+        return TestHttp.call(
                         "PUT",
                         node.httpUrl() + "/api/v1/users/" + name,
                         "{\"role\":\"SERVICE\",\"password\":\"%s-password\"%s}"
@@ -163,13 +163,13 @@ class UsersTest {
                 .status();
     }
 
-    private static void eachSeesItsOwn(StockService inventory, StockService payment) {
+    private static void eachSeesItsOwn(DemoServiceProcess inventory, DemoServiceProcess payment) {
         Conditions.await(
                 "each client to see itself and nobody else",
                 SOON,
                 () ->
-                        inventory.sees().equals(Set.of(inventory.id()))
-                                && payment.sees().equals(Set.of(payment.id())));
+                        inventory.visibleInstances().equals(Set.of(inventory.id()))
+                                && payment.visibleInstances().equals(Set.of(payment.id())));
     }
 
     private static String teamUrl(NodeProcess node, String namespace, String user) {
@@ -177,8 +177,8 @@ class UsersTest {
                 .replace("/eureka/", "/ns/" + namespace + "/eureka/");
     }
 
-    private StockService launch(String eurekaUrl, String name) {
-        return StockService.launch(
+    private DemoServiceProcess launch(String eurekaUrl, String name) {
+        return DemoServiceProcess.launch(
                 JavaProcess.sameJava(), Examples.demoService(), folder, name, eurekaUrl);
     }
 
@@ -191,7 +191,7 @@ class UsersTest {
                 String name = round == 0 ? "root" : "u" + round;
                 String body = "{\"role\":\"ADMIN\",\"password\":\"password of u" + round + "\"}";
                 int answer =
-                        Http.call(
+                        TestHttp.call(
                                         "PUT",
                                         users + name,
                                         body,
@@ -201,10 +201,10 @@ class UsersTest {
                                 .status();
                 node.kill();
                 assertThat(answer).isEqualTo(201);
-                node.startAgain();
+                node.restart();
                 String credentials = basic(name, "password of u" + round);
                 assertThat(status(users + name, credentials)).as(name).isEqualTo(200);
-                assertThat(Http.get(users + name).status()).isEqualTo(401);
+                assertThat(TestHttp.get(users + name).status()).isEqualTo(401);
             }
         }
     }
@@ -256,12 +256,12 @@ class UsersTest {
 
         try (NodeProcess node = NodeProcess.start(home, "bind=0.0.0.0")) {
             String overview = node.httpUrl() + "/api/v1/overview";
-            assertThat(Http.get(overview).status()).isEqualTo(401);
-            assertThat(Http.get(node.eurekaUrl() + "apps/").status()).isEqualTo(401);
+            assertThat(TestHttp.get(overview).status()).isEqualTo(401);
+            assertThat(TestHttp.get(node.eurekaUrl() + "apps/").status()).isEqualTo(401);
             assertThat(status(overview, basic("admin", password))).isEqualTo(200);
             assertThat(status(node.eurekaUrl() + "apps/", basic("admin", password))).isEqualTo(200);
             var browser =
-                    Http.call(
+                    TestHttp.call(
                             "GET",
                             node.eurekaUrl(),
                             "",
@@ -270,7 +270,7 @@ class UsersTest {
                             basic("admin", password));
             assertThat(browser.status()).isEqualTo(302);
             assertThat(
-                            Http.call(
+                            TestHttp.call(
                                             "DELETE",
                                             node.httpUrl() + "/api/v1/users/admin",
                                             "",

@@ -1,7 +1,7 @@
 package io.mainstay.packaging;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 
 import java.io.IOException;
 import java.net.URI;
@@ -78,9 +78,9 @@ final class Installed {
     Node start(Map<String, String> environment, String... arguments) throws IOException {
         Map<String, String> settings = new LinkedHashMap<>(environment);
         ports().forEach(port -> settings.put(port, "0"));
-        int http = HeldPorts.take();
-        int eureka = HeldPorts.take();
-        int amqp = HeldPorts.take();
+        int http = ReservedPorts.reserve();
+        int eureka = ReservedPorts.reserve();
+        int amqp = ReservedPorts.reserve();
         settings.put("MAINSTAY_HTTP_PORT", "" + http);
         settings.put("MAINSTAY_EUREKA_PORT", "" + eureka);
         settings.put("MAINSTAY_AMQP_PORT", "" + amqp);

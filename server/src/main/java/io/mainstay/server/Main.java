@@ -21,13 +21,13 @@ import io.mainstay.server.command.ClusterUpCommand;
 import io.mainstay.server.command.CompletionCommand;
 import io.mainstay.server.command.ConfigCommand;
 import io.mainstay.server.command.DoctorCommand;
-import io.mainstay.server.command.FirstUserCommand;
+import io.mainstay.server.command.UserInitCommand;
 import io.mainstay.server.command.JournalCommand;
 import io.mainstay.server.command.NodeStarter;
 import io.mainstay.server.command.RecoverCommand;
 import io.mainstay.server.command.RestoreCommand;
 import io.mainstay.server.command.StartCommand;
-import io.mainstay.server.node.Node;
+import io.mainstay.server.node.ServerNode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ import java.util.Set;
 public final class Main implements Runnable {
 
     /// Commands that look at the others.
-    private static final Set<String> NEED_ALL = Set.of("completion", "complete-names", "doctor");
+    private static final Set<String> NEED_FULL_TREE = Set.of("completion", "complete-names", "doctor");
 
     @Option(
             names = {"-h", "--help"},
@@ -80,18 +80,18 @@ public final class Main implements Runnable {
 
     /// As much of the tree as `arguments` need.
     static CommandLine commandLine(NodeStarter starter, String... arguments) {
-        if (arguments.length == 0 || NEED_ALL.contains(arguments[0])) {
+        if (arguments.length == 0 || NEED_FULL_TREE.contains(arguments[0])) {
             return commandLine(starter);
         }
-        CommandTree one = commands(starter, arguments[0]);
+        CommandTree partial = commands(starter, arguments[0]);
         // A word that is no command is answered with those that are near it.
         boolean option = arguments[0].equals("--version") || arguments[0].equals("-V");
-        return one.isEmpty() && !option ? commandLine(starter) : Cli.prepare(one.root());
+        return partial.isEmpty() && !option ? commandLine(starter) : Cli.prepare(partial.root());
     }
 
-    private static CommandTree commands(NodeStarter starter, @Nullable String called) {
+    private static CommandTree commands(NodeStarter starter, @Nullable String invoked) {
         CommandTree tree =
-                new CommandTree(new CommandLine(new Main()), called)
+                new CommandTree(new CommandLine(new Main()), invoked)
                         .add("start", () -> new StartCommand(starter))
                         .add("status", StatusCommand::new)
                         .add("server", ServerCommand::new)
@@ -101,7 +101,7 @@ public final class Main implements Runnable {
                                 "user",
                                 () ->
                                         new CommandLine(new UserCommand())
-                                                .addSubcommand(new FirstUserCommand()))
+                                                .addSubcommand(new UserInitCommand()))
                         .add(
                                 "cluster",
                                 () ->
@@ -124,7 +124,7 @@ public final class Main implements Runnable {
 
     public static void main(String[] arguments) {
         // Not Node::start, which would load the node for every command.
-        NodeStarter starter = config -> Node.start(config);
+        NodeStarter starter = config -> ServerNode.start(config);
         System.exit(commandLine(starter, arguments).execute(arguments));
     }
 

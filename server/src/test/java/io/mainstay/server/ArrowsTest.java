@@ -25,15 +25,15 @@ import javax.tools.ToolProvider;
 /// The arrows of the house that Maven's module dependencies cannot see.
 class ArrowsTest {
 
-    private static final Arrows HOUSE =
-            new Arrows(
+    private static final DependencyRules RULES =
+            new DependencyRules(
                     new ClassFileImporter()
                             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                             .importPackages("io.mainstay"),
                     "io.mainstay");
 
     /// A house in which every arrow points the wrong way.
-    private static final Map<String, String> PLANTED =
+    private static final Map<String, String> VIOLATIONS =
             Map.ofEntries(
                     Map.entry("common.Bytes", "planted.platform.Disk disk;"),
                     Map.entry("platform.Disk", "planted.kernel.journal.Log log;"),
@@ -66,41 +66,41 @@ class ArrowsTest {
                                     + " java.io.ObjectInputStream in;"));
 
     @TestFactory
-    Stream<DynamicTest> theHouseKeepsItsArrows() {
-        return HOUSE.rules().entrySet().stream()
+    Stream<DynamicTest> serverFollowsDependencyRules() {
+        return RULES.rules().entrySet().stream()
                 .map(
                         rule ->
                                 DynamicTest.dynamicTest(
-                                        rule.getKey(), () -> HOUSE.check(rule.getValue())));
+                                        rule.getKey(), () -> RULES.check(rule.getValue())));
     }
 
     @Test
-    void domainsAndHeadsAreFoundByThemselves() {
-        assertThat(HOUSE.domains()).contains("access", "messaging", "registry");
-        assertThat(HOUSE.heads()).contains("amqp", "eureka", "grpc", "http", "rabbitmq");
+    void domainsAndHeadsAreDiscovered() {
+        assertThat(RULES.domains()).contains("access", "messaging", "registry");
+        assertThat(RULES.heads()).contains("amqp", "eureka", "grpc", "http", "rabbitmq");
     }
 
     @Test
-    void everyRuleFindsWhatIsWrong(@TempDir Path folder) throws IOException {
-        Arrows planted = new Arrows(planted(folder), "planted");
+    void everyRuleDetectsAViolation(@TempDir Path directory) throws IOException {
+        DependencyRules planted = new DependencyRules(compileViolations(directory), "planted");
 
         assertThat(planted.domains()).containsExactly("money", "stock");
         assertThat(planted.heads()).containsExactly("mail", "soap");
         List<String> blind = new ArrayList<>();
         for (Map.Entry<String, ArchRule> rule : planted.rules().entrySet()) {
-            if (!planted.isBroken(rule.getValue())) {
+            if (!planted.isViolated(rule.getValue())) {
                 blind.add(rule.getKey());
             }
         }
         assertThat(blind).isEmpty();
     }
 
-    private static JavaClasses planted(Path folder) throws IOException {
-        List<String> files = new ArrayList<>(List.of("-proc:none", "-d", folder.toString()));
-        for (Map.Entry<String, String> one : PLANTED.entrySet()) {
+    private static JavaClasses compileViolations(Path directory) throws IOException {
+        List<String> files = new ArrayList<>(List.of("-proc:none", "-d", directory.toString()));
+        for (Map.Entry<String, String> one : VIOLATIONS.entrySet()) {
             int dot = one.getKey().lastIndexOf('.');
             String name = one.getKey().substring(dot + 1);
-            Path file = folder.resolve("sources").resolve(one.getKey()).resolve(name + ".java");
+            Path file = directory.resolve("sources").resolve(one.getKey()).resolve(name + ".java");
             Files.createDirectories(file.getParent());
             Files.writeString(
                     file,
@@ -108,13 +108,13 @@ class ArrowsTest {
                             .formatted(one.getKey().substring(0, dot), name, one.getValue()));
             files.add(file.toString());
         }
-        Path marked = folder.resolve("package-info.java");
+        Path marked = directory.resolve("package-info.java");
         Files.writeString(marked, "@Deprecated package planted.common;");
         files.add(marked.toString());
         assertThat(
                         ToolProvider.getSystemJavaCompiler()
                                 .run(null, null, null, files.toArray(String[]::new)))
                 .isZero();
-        return new ClassFileImporter().importPath(folder);
+        return new ClassFileImporter().importPath(directory);
     }
 }

@@ -28,7 +28,7 @@ class LauncherTest {
     }
 
     @Test
-    void everyCommandThatTheLauncherGivesAwayIsThere() throws IOException {
+    void everyDelegatedCommandExists() throws IOException {
         String launcher = Files.readString(LAUNCHER);
         int begin = launcher.indexOf("    status | ");
         Set<String> given =
@@ -51,11 +51,11 @@ class LauncherTest {
     }
 
     /// What the launcher would start, or why it does not.
-    private static String started(Path program, String collector) throws Exception {
-        return started(program, collector, List.of("start"));
+    private static String launchedCommand(Path program, String collector) throws Exception {
+        return launchedCommand(program, collector, List.of("start"));
     }
 
-    private static String started(Path program, String collector, List<String> command)
+    private static String launchedCommand(Path program, String collector, List<String> command)
             throws Exception {
         Path java = program.resolve("runtime/bin/java");
         if (!Files.exists(java)) {
@@ -76,19 +76,19 @@ class LauncherTest {
     }
 
     @Test
-    void clusterUpHasTheFlagsOfANodeToPassOn(@TempDir Path program) throws Exception {
-        assertThat(started(program, "auto", List.of("cluster", "up")))
+    void clusterUpGetsTheJvmFlagsOfANode(@TempDir Path program) throws Exception {
+        assertThat(launchedCommand(program, "auto", List.of("cluster", "up")))
                 .doesNotContain("TieredStopAtLevel")
-                .isEqualTo(started(program, "auto").replace("Main start", "Main cluster up"));
+                .isEqualTo(launchedCommand(program, "auto").replace("Main start", "Main cluster up"));
     }
 
     @Test
-    void theCollectorOfANodeCanBeChosen(@TempDir Path program) throws Exception {
-        assertThat(started(program, "auto")).contains("Main start").doesNotContain("GC");
-        assertThat(started(program, "serial")).contains("-XX:+UseSerialGC");
-        assertThat(started(program, "g1")).contains("-XX:+UseG1GC");
-        assertThat(started(program, "z")).contains("-XX:+UseZGC");
-        assertThat(started(program, "epsilon"))
+    void garbageCollectorIsSelectable(@TempDir Path program) throws Exception {
+        assertThat(launchedCommand(program, "auto")).contains("Main start").doesNotContain("GC");
+        assertThat(launchedCommand(program, "serial")).contains("-XX:+UseSerialGC");
+        assertThat(launchedCommand(program, "g1")).contains("-XX:+UseG1GC");
+        assertThat(launchedCommand(program, "z")).contains("-XX:+UseZGC");
+        assertThat(launchedCommand(program, "epsilon"))
                 .isEqualTo(
                         "mainstay: MAINSTAY_COLLECTOR is 'epsilon', and auto, serial, g1 and z are allowed.\n");
     }

@@ -3,7 +3,7 @@ package io.mainstay.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.common.setting.Setting;
-import io.mainstay.server.config.Settings;
+import io.mainstay.server.config.SettingsCatalog;
 
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +47,7 @@ class PublicNamesTest {
                             throw new IOException("not started here");
                         }),
                 names);
-        for (Setting setting : Settings.mainstay().all()) {
+        for (Setting setting : SettingsCatalog.mainstay().all()) {
             names.add("key " + setting.key());
             names.add("variable " + setting.environmentName());
         }

@@ -2,8 +2,8 @@ package io.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.server.command.CommandReference;
-import io.mainstay.server.config.Reference;
+import io.mainstay.server.command.CommandReferencePage;
+import io.mainstay.server.config.ConfigReferencePage;
 
 import org.junit.jupiter.api.Test;
 
@@ -41,12 +41,12 @@ class ReferencePagesTest {
 
     @Test
     void theConfigurationPageIsUpToDate() throws IOException {
-        isUpToDate("configuration.md", Reference.page());
+        isUpToDate("configuration.md", ConfigReferencePage.render());
     }
 
     @Test
     void theCommandPageIsUpToDate() throws IOException {
-        isUpToDate("cli.md", CommandReference.page(program()));
+        isUpToDate("cli.md", CommandReferencePage.render(program()));
     }
 
     @Test

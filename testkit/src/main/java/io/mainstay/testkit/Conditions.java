@@ -8,58 +8,58 @@ import java.time.Duration;
 /// must not fail since others work beside them.
 public final class Conditions {
     /// How often a condition is looked at: often enough to time it to a few hundredths of a second.
-    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /// In tests, a long wait backs off to this interval and leaves the CPU to what it waits for.
     private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(100);
 
-    private static final int PATIENCE = Integer.getInteger("mainstay.patience", 1);
+    private static final int TIMEOUT_FACTOR = Integer.getInteger("mainstay.patience", 1);
 
     private Conditions() {}
 
     /// A look at the world that may fail; a failure counts as "not yet" and is told at the deadline.
     @FunctionalInterface
-    public interface Look<T> {
-        @Nullable T look() throws Exception;
+    public interface Probe<T> {
+        @Nullable T poll() throws Exception;
     }
 
     /// A condition that may fail to be looked at.
     @FunctionalInterface
-    public interface Holds {
-        boolean holds() throws Exception;
+    public interface Condition {
+        boolean isMet() throws Exception;
     }
 
     /// Waits until `condition` holds and returns how long that took.
     ///
     /// @throws AssertionError after the deadline, with `what` and the last exception
-    public static Duration await(String what, Duration deadline, Holds condition) {
+    public static Duration await(String description, Duration deadline, Condition condition) {
         long start = System.nanoTime();
-        value(what, deadline, () -> condition.holds() ? Boolean.TRUE : null);
+        awaitValue(description, deadline, () -> condition.isMet() ? Boolean.TRUE : null);
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
     /// Waits until `look` sees something and returns it.
     ///
     /// @throws AssertionError after the deadline, with `what` and the last exception
-    public static <T> T value(String what, Duration deadline, Look<T> look) {
+    public static <T> T awaitValue(String description, Duration deadline, Probe<T> probe) {
         long start = System.nanoTime();
-        Duration patience = deadline.multipliedBy(PATIENCE);
+        Duration timeout = deadline.multipliedBy(TIMEOUT_FACTOR);
         while (true) {
             Exception failure = null;
             try {
-                T seen = look.look();
-                if (seen != null) {
-                    return seen;
+                T result = probe.poll();
+                if (result != null) {
+                    return result;
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new AssertionError("interrupted while waiting for " + what, e);
+                throw new AssertionError("interrupted while waiting for " + description, e);
             } catch (Exception e) {
                 failure = e;
             }
-            if (System.nanoTime() - start > patience.toNanos()) {
+            if (System.nanoTime() - start > timeout.toNanos()) {
                 throw new AssertionError(
-                        "not seen within " + patience.toMillis() + " ms: " + what, failure);
+                        "not seen within " + timeout.toMillis() + " ms: " + description, failure);
             }
             pause(pollInterval(System.nanoTime() - start));
         }
@@ -67,11 +67,11 @@ public final class Conditions {
 
     /// The demo and the benchmarks measure their waits, so they poll at a fixed interval.
     private static Duration pollInterval(long waitedNanos) {
-        if (PATIENCE == 1) {
-            return LOOK_EVERY;
+        if (TIMEOUT_FACTOR == 1) {
+            return POLL_INTERVAL;
         }
         return Duration.ofNanos(
-                Math.clamp(waitedNanos / 10, LOOK_EVERY.toNanos(), MAX_POLL_INTERVAL.toNanos()));
+                Math.clamp(waitedNanos / 10, POLL_INTERVAL.toNanos(), MAX_POLL_INTERVAL.toNanos()));
     }
 
     private static void pause(Duration time) {

@@ -7,7 +7,7 @@ import java.util.List;
 
 /// A real Spring Eureka server as the peer to compare with, in a JVM of its own.
 public final class EurekaServerProcess implements AutoCloseable {
-    private static final Duration READY = Duration.ofSeconds(120);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
 
     private final JavaProcess process;
     private final int port;
@@ -23,7 +23,7 @@ public final class EurekaServerProcess implements AutoCloseable {
     /// @param properties Spring properties beside those of its `application.yml`, as `key=value`
     public static EurekaServerProcess start(
             Path java, Path target, Path log, String... properties) {
-        return startOn(HeldPorts.take(), java, target, log, properties);
+        return startOn(ReservedPorts.reserve(), java, target, log, properties);
     }
 
     /// Starts it on a port of the caller's choice.
@@ -48,12 +48,12 @@ public final class EurekaServerProcess implements AutoCloseable {
         try {
             Conditions.await(
                     "the Eureka server's first answer",
-                    READY,
+                    START_TIMEOUT,
                     () -> {
-                        if (!process.alive()) {
+                        if (!process.isAlive()) {
                             throw new AssertionError("it ended:\n" + process.log());
                         }
-                        return Http.get(server.eurekaUrl() + "apps/").status() == 200;
+                        return TestHttp.get(server.eurekaUrl() + "apps/").status() == 200;
                     });
             return server;
         } catch (AssertionError e) {

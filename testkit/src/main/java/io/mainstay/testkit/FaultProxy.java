@@ -32,10 +32,10 @@ public final class FaultProxy implements AutoCloseable {
     private volatile boolean halfOpen;
     private boolean closed;
 
-    private FaultProxy(InetSocketAddress own, int targetPort) throws IOException {
+    private FaultProxy(InetSocketAddress listenAddress, int targetPort) throws IOException {
         this.target = new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort);
-        this.address = own.getAddress();
-        this.listener = listen(own);
+        this.address = listenAddress.getAddress();
+        this.listener = listen(listenAddress);
         this.port = listener.getLocalPort();
         this.acceptor = serve(listener);
     }
@@ -50,11 +50,11 @@ public final class FaultProxy implements AutoCloseable {
     /// As [#open(int)], at an address of the caller's choice.
     ///
     /// @param own one of loopback's; port 0: a free one
-    public static FaultProxy open(InetSocketAddress own, int targetPort) {
+    public static FaultProxy open(InetSocketAddress listenAddress, int targetPort) {
         try {
-            return new FaultProxy(own, targetPort);
+            return new FaultProxy(listenAddress, targetPort);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot listen at " + own, e);
+            throw new UncheckedIOException("cannot listen at " + listenAddress, e);
         }
     }
 
@@ -69,22 +69,22 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /// Resets all connections (RST to both sides). New ones are served.
-    public void cut() {
-        each(ProxiedConnection::reset);
+    public void resetConnections() {
+        forEachConnection(ProxiedConnection::reset);
     }
 
     /// Ends all connections with a FIN to both sides, after what was already passed on. New ones are served.
-    public void finish() {
-        each(ProxiedConnection::finish);
+    public void closeConnections() {
+        forEachConnection(ProxiedConnection::finish);
     }
 
     /// New connections are refused, as by a port where nobody listens; those that are open go on.
-    public synchronized void refuse() {
+    public synchronized void refuseConnections() {
         stopListening();
     }
 
     /// New connections are accepted again.
-    public synchronized void accept() {
+    public synchronized void acceptConnections() {
         if (closed || !listener.isClosed()) {
             return;
         }
@@ -100,15 +100,15 @@ public final class FaultProxy implements AutoCloseable {
     /// and an RST too: no side learns that the other is out of reach.
     public void halfOpen() {
         halfOpen = true;
-        each(ProxiedConnection::swallow);
+        forEachConnection(ProxiedConnection::blackhole);
     }
 
     /// Ends [#halfOpen()]: connections of which something may be lost are reset, new ones are served.
     public void heal() {
         halfOpen = false;
-        each(
+        forEachConnection(
                 connection -> {
-                    if (connection.swallows()) {
+                    if (connection.isBlackholed()) {
                         connection.reset();
                     }
                 });
@@ -116,12 +116,12 @@ public final class FaultProxy implements AutoCloseable {
 
     /// Nothing is passed on, neither bytes nor a FIN; nothing is lost.
     public void stall() {
-        gate.shut();
+        gate.pause();
     }
 
     /// Ends [#stall()]: what was held is delivered, in order.
     public void resume() {
-        gate.open();
+        gate.resume();
     }
 
     /// What each connection may carry towards its client, as if the client read slowly.
@@ -137,19 +137,19 @@ public final class FaultProxy implements AutoCloseable {
             closed = true;
             stopListening();
         }
-        cut();
-        gate.open();
+        resetConnections();
+        gate.resume();
     }
 
-    private void each(Consumer<ProxiedConnection> action) {
+    private void forEachConnection(Consumer<ProxiedConnection> action) {
         connections.forEach(action);
     }
 
-    private static ServerSocket listen(InetSocketAddress own) throws IOException {
+    private static ServerSocket listen(InetSocketAddress listenAddress) throws IOException {
         ServerSocket socket = new ServerSocket();
         socket.setReuseAddress(true);
         socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
-        socket.bind(own, BACKLOG);
+        socket.bind(listenAddress, BACKLOG);
         return socket;
     }
 
@@ -176,16 +176,16 @@ public final class FaultProxy implements AutoCloseable {
                 new ProxiedConnection(client, target, gate, connections::remove);
         // Known first, then asked: a fault that comes in between finds the connection in the set.
         connections.add(connection);
-        boolean late;
+        boolean isClosed;
         synchronized (this) {
-            late = closed;
+            isClosed = closed;
         }
-        if (late) {
+        if (isClosed) {
             connection.reset();
             return;
         }
         if (halfOpen) {
-            connection.swallow();
+            connection.blackhole();
         }
         connection.run();
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Whatever happens to the test, a process that was not closed ends with the JVM that started it.
 public final class JavaProcess implements AutoCloseable {
-    private static final Duration TERMINATION = Duration.ofSeconds(60);
-    private static final Duration THREADS = Duration.ofSeconds(20);
+    private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration THREAD_DUMP_TIMEOUT = Duration.ofSeconds(20);
 
     /// How to start it.
     ///
@@ -98,19 +98,19 @@ public final class JavaProcess implements AutoCloseable {
     }
 
     public static JavaProcess start(Command command) {
-        List<String> line = new ArrayList<>();
-        line.add(command.java().toString());
-        line.addAll(command.flags());
-        line.add("-cp");
-        line.add(command.classpath());
-        line.add(command.main());
-        line.addAll(command.arguments());
+        List<String> commandLine = new ArrayList<>();
+        commandLine.add(command.java().toString());
+        commandLine.addAll(command.flags());
+        commandLine.add("-cp");
+        commandLine.add(command.classpath());
+        commandLine.add(command.main());
+        commandLine.addAll(command.arguments());
         try {
-            Path folder = command.log().toAbsolutePath().getParent();
-            if (folder != null) {
-                Files.createDirectories(folder);
+            Path directory = command.log().toAbsolutePath().getParent();
+            if (directory != null) {
+                Files.createDirectories(directory);
             }
-            ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
+            ProcessBuilder builder = new ProcessBuilder(commandLine).redirectErrorStream(true);
             builder.redirectOutput(ProcessBuilder.Redirect.appendTo(command.log().toFile()));
             builder.environment().remove("JAVA_TOOL_OPTIONS");
             return new JavaProcess(command, builder.start());
@@ -127,7 +127,7 @@ public final class JavaProcess implements AutoCloseable {
         return process.pid();
     }
 
-    public boolean alive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 
@@ -148,8 +148,8 @@ public final class JavaProcess implements AutoCloseable {
     }
 
     /// The same, with what its threads do at this moment if it still runs.
-    String logWithThreads() {
-        if (!alive()) {
+    String logWithThreadDump() {
+        if (!isAlive()) {
             return log();
         }
         int before = log().length();
@@ -158,8 +158,8 @@ public final class JavaProcess implements AutoCloseable {
             // The last line of such a list.
             Conditions.await(
                     "its threads",
-                    THREADS,
-                    () -> !alive() || log().indexOf("JNI global refs", before) > 0);
+                    THREAD_DUMP_TIMEOUT,
+                    () -> !isAlive() || log().indexOf("JNI global refs", before) > 0);
         } catch (AssertionError busy) {
             return log() + "(it does not say what its threads do)";
         }
@@ -179,7 +179,7 @@ public final class JavaProcess implements AutoCloseable {
     /// SIGKILL, which ends a paused process, too; gone on return.
     public void kill() {
         process.destroyForcibly();
-        awaitEnd();
+        awaitExit();
     }
 
     /// SIGTERM; gone on return, by SIGKILL if it does not end in time.
@@ -188,8 +188,8 @@ public final class JavaProcess implements AutoCloseable {
     public boolean terminate() {
         process.destroy();
         try {
-            if (process.waitFor(TERMINATION.toMillis(), TimeUnit.MILLISECONDS)) {
-                forget();
+            if (process.waitFor(TERMINATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                removeHook();
                 return true;
             }
         } catch (InterruptedException e) {
@@ -204,7 +204,7 @@ public final class JavaProcess implements AutoCloseable {
         if (process.isAlive()) {
             terminate();
         }
-        forget();
+        removeHook();
     }
 
     private void signal(String name) {
@@ -225,12 +225,12 @@ public final class JavaProcess implements AutoCloseable {
         }
     }
 
-    private void awaitEnd() {
+    private void awaitExit() {
         process.onExit().join();
-        forget();
+        removeHook();
     }
 
-    private void forget() {
+    private void removeHook() {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {

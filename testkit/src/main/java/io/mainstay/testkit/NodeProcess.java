@@ -17,12 +17,12 @@ import java.util.regex.Pattern;
 ///
 /// All its starts take the same ports, as a node on a server does, so that clients find it again.
 public final class NodeProcess implements AutoCloseable {
-    private static final Duration READY = Duration.ofSeconds(120);
-    private static final Pattern UNKNOWN = Pattern.compile("there is no setting ([\\w.-]+\\w)");
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
+    private static final Pattern UNKNOWN_SETTING = Pattern.compile("there is no setting ([\\w.-]+\\w)");
     static final String MAIN = "io.mainstay.server.Main";
 
     /// For a node that ends soon: half the CPU of a start.
-    public static final String COMPILE_QUICKLY = "-XX:TieredStopAtLevel=1";
+    public static final String C1_ONLY_FLAG = "-XX:TieredStopAtLevel=1";
 
     static final List<String> FLAGS =
             List.of(
@@ -42,27 +42,27 @@ public final class NodeProcess implements AutoCloseable {
     private final String address;
 
     /// Settings that an earlier program does not know: it has no such part.
-    private final Set<String> unknown = new HashSet<>();
+    private final Set<String> unknownSettings = new HashSet<>();
 
-    private int httpPort = HeldPorts.take();
-    private int eurekaPort = HeldPorts.take();
-    private int grpcPort = HeldPorts.take();
-    private int amqpPort = HeldPorts.take();
-    private int amqpsPort = HeldPorts.take();
-    private int managementPort = HeldPorts.take();
-    private int zooKeeperPort = HeldPorts.take();
-    private int dtmPort = HeldPorts.take();
-    private int dtmGrpcPort = HeldPorts.take();
-    private int kafkaPort = HeldPorts.take();
-    private int kafkaTlsPort = HeldPorts.take();
-    private int seataPort = HeldPorts.take();
+    private int httpPort = ReservedPorts.reserve();
+    private int eurekaPort = ReservedPorts.reserve();
+    private int grpcPort = ReservedPorts.reserve();
+    private int amqpPort = ReservedPorts.reserve();
+    private int amqpsPort = ReservedPorts.reserve();
+    private int managementPort = ReservedPorts.reserve();
+    private int zooKeeperPort = ReservedPorts.reserve();
+    private int dtmPort = ReservedPorts.reserve();
+    private int dtmGrpcPort = ReservedPorts.reserve();
+    private int kafkaPort = ReservedPorts.reserve();
+    private int kafkaTlsPort = ReservedPorts.reserve();
+    private int seataPort = ReservedPorts.reserve();
     private JavaProcess process;
 
     private NodeProcess(
-            Path java, List<String> more, String classpath, Path home, List<String> settings) {
+            Path java, List<String> extraFlags, String classpath, Path home, List<String> settings) {
         this.java = java;
         List<String> all = new ArrayList<>(FLAGS);
-        all.addAll(more);
+        all.addAll(extraFlags);
         this.flags = List.copyOf(all);
         this.classpath = classpath;
         this.home = home;
@@ -93,10 +93,10 @@ public final class NodeProcess implements AutoCloseable {
     /// As the first, by another program that starts the same Java.
     ///
     /// @param more flags of the JVM
-    public static NodeProcess start(Path java, List<String> more, Path home, String... settings) {
-        List<String> flags = new ArrayList<>(StartCache.flags());
-        flags.add(COMPILE_QUICKLY);
-        flags.addAll(more);
+    public static NodeProcess start(Path java, List<String> extraFlags, Path home, String... settings) {
+        List<String> flags = new ArrayList<>(AotStartCache.flags());
+        flags.add(C1_ONLY_FLAG);
+        flags.addAll(extraFlags);
         return start(java, flags, JavaProcess.sameClasspath(), home, settings);
     }
 
@@ -104,8 +104,8 @@ public final class NodeProcess implements AutoCloseable {
     ///
     /// @param more flags of the JVM
     public static NodeProcess start(
-            Path java, List<String> more, String classpath, Path home, String... settings) {
-        return new NodeProcess(java, more, classpath, home, List.of(settings));
+            Path java, List<String> extraFlags, String classpath, Path home, String... settings) {
+        return new NodeProcess(java, extraFlags, classpath, home, List.of(settings));
     }
 
     /// What clients put into `eureka.client.serviceUrl.defaultZone`, with a slash at the end.
@@ -193,17 +193,17 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /// Starts it again after [#kill()] or [#terminate()], on the same data and ports; returns when it is ready.
-    public Duration startAgain() {
+    public Duration restart() {
         long start = System.nanoTime();
         process = launch();
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
     /// As [#startAgain()], with the program of another release.
-    public Duration startAgain(String otherClasspath) {
+    public Duration restart(String otherClasspath) {
         classpath = otherClasspath;
-        unknown.clear();
-        return startAgain();
+        unknownSettings.clear();
+        return restart();
     }
 
     @Override
@@ -215,12 +215,12 @@ public final class NodeProcess implements AutoCloseable {
         while (true) {
             try {
                 return launchOnce();
-            } catch (IllegalStateException refused) {
-                Matcher setting = UNKNOWN.matcher(String.valueOf(refused.getMessage()));
+            } catch (IllegalStateException failure) {
+                Matcher setting = UNKNOWN_SETTING.matcher(String.valueOf(failure.getMessage()));
                 if (classpath.equals(JavaProcess.sameClasspath())
                         || !setting.find()
-                        || !unknown.add(setting.group(1))) {
-                    throw refused;
+                        || !unknownSettings.add(setting.group(1))) {
+                    throw failure;
                 }
             }
         }
@@ -256,7 +256,7 @@ public final class NodeProcess implements AutoCloseable {
         for (String setting : settings) {
             arguments.addAll(setting.startsWith("--") ? List.of(setting) : List.of("-X", setting));
         }
-        for (String key : unknown) {
+        for (String key : unknownSettings) {
             int at = indexOf(arguments, key + "=");
             arguments.subList(at - 1, at + 1).clear();
         }
@@ -267,8 +267,8 @@ public final class NodeProcess implements AutoCloseable {
                                 "node", java, flags, classpath, MAIN, arguments, output));
         try {
             String json =
-                    Conditions.value(
-                            "the node's ready file", READY, () -> readyFile(ready, started));
+                    Conditions.awaitValue(
+                            "the node's ready file", START_TIMEOUT, () -> readyFile(ready, started));
             httpPort = port(json, "http");
             eurekaPort = port(json, "eureka");
             grpcPort = port(json, "grpc");
@@ -283,7 +283,7 @@ public final class NodeProcess implements AutoCloseable {
             seataPort = portOrNone(json, "seata");
             return started;
         } catch (AssertionError | IllegalStateException e) {
-            String log = started.logWithThreads().substring(before);
+            String log = started.logWithThreadDump().substring(before);
             started.kill();
             throw new IllegalStateException(
                     "the node did not start: %s%nIt said:%n%s".formatted(e.getMessage(), log), e);
@@ -305,17 +305,17 @@ public final class NodeProcess implements AutoCloseable {
             String json = Files.readString(ready);
             return json.contains("}") ? json : null;
         }
-        if (!started.alive()) {
-            throw new EndedEarly();
+        if (!started.isAlive()) {
+            throw new EarlyExitError();
         }
         return null;
     }
 
     /// An error, so that nobody waits on for a process that is gone.
-    private static final class EndedEarly extends AssertionError {
+    private static final class EarlyExitError extends AssertionError {
         private static final long serialVersionUID = 1;
 
-        EndedEarly() {
+        EarlyExitError() {
             super("the process ended before it was ready");
         }
     }

@@ -12,31 +12,31 @@ final class ProxiedConnection {
     private final Socket node = new Socket();
     private final InetSocketAddress target;
     private final ProxyGate gate;
-    private final Consumer<ProxiedConnection> whenGone;
+    private final Consumer<ProxiedConnection> onClosed;
     private final AtomicInteger pumps = new AtomicInteger(2);
 
     /// Nothing that comes is passed on any more.
-    private volatile boolean deaf;
+    private volatile boolean discarding;
 
     /// [#deaf], and the end of a side is not passed on either.
-    private volatile boolean swallows;
+    private volatile boolean blackholed;
 
     ProxiedConnection(
             Socket client,
             InetSocketAddress target,
             ProxyGate gate,
-            Consumer<ProxiedConnection> whenGone) {
+            Consumer<ProxiedConnection> onClosed) {
         this.client = client;
         this.target = target;
         this.gate = gate;
-        this.whenGone = whenGone;
+        this.onClosed = onClosed;
     }
 
     /// Returns when the connection is over.
     void run() {
         try {
             client.setTcpNoDelay(true);
-            if (swallows) {
+            if (blackholed) {
                 // The node is out of reach, so it is not even called.
                 drain();
                 return;
@@ -52,17 +52,17 @@ final class ProxiedConnection {
         pump(client, node, false);
     }
 
-    boolean swallows() {
-        return swallows;
+    boolean isBlackholed() {
+        return blackholed;
     }
 
-    void swallow() {
-        swallows = true;
-        deaf = true;
+    void blackhole() {
+        blackholed = true;
+        discarding = true;
     }
 
     void finish() {
-        deaf = true;
+        discarding = true;
         try {
             client.shutdownOutput();
             node.shutdownOutput();
@@ -72,37 +72,37 @@ final class ProxiedConnection {
     }
 
     void reset() {
-        deaf = true;
+        discarding = true;
         reset(client);
         reset(node);
-        whenGone.accept(this);
+        onClosed.accept(this);
     }
 
     private void pump(Socket from, Socket to, boolean towardsClient) {
-        byte[] buffer = new byte[gate.pieceBytes(false)];
+        byte[] buffer = new byte[gate.chunkBytes(false)];
         try {
             while (true) {
-                int size = Math.min(buffer.length, gate.pieceBytes(towardsClient));
+                int size = Math.min(buffer.length, gate.chunkBytes(towardsClient));
                 int read = from.getInputStream().read(buffer, 0, size);
-                gate.pass(towardsClient, Math.max(read, 0));
+                gate.awaitPermit(towardsClient, Math.max(read, 0));
                 if (read < 0) {
                     break;
                 }
-                if (!deaf) {
+                if (!discarding) {
                     to.getOutputStream().write(buffer, 0, read);
                 }
             }
-            if (!deaf) {
+            if (!discarding) {
                 to.shutdownOutput();
             }
-            if (pumps.decrementAndGet() == 0 && !swallows) {
+            if (pumps.decrementAndGet() == 0 && !blackholed) {
                 client.close();
                 node.close();
-                whenGone.accept(this);
+                onClosed.accept(this);
             }
         } catch (IOException e) {
             // One side was reset: the other learns it, unless nobody is to learn anything.
-            if (!swallows) {
+            if (!blackholed) {
                 reset();
             }
         } catch (InterruptedException e) {
@@ -112,7 +112,7 @@ final class ProxiedConnection {
     }
 
     private void drain() {
-        byte[] buffer = new byte[gate.pieceBytes(false)];
+        byte[] buffer = new byte[gate.chunkBytes(false)];
         try {
             while (client.getInputStream().read(buffer) >= 0) {
                 // Swallowed.

@@ -5,17 +5,17 @@ final class ProxyGate {
     private static final int CHUNK_BYTES = 16 * 1024;
 
     /// Pieces per second at a limit: small enough that a change of the limit is felt soon.
-    private static final int PIECES = 20;
+    private static final int CHUNKS_PER_SECOND = 20;
 
-    private boolean shut;
+    private boolean paused;
     private int bytesPerSecond;
 
-    synchronized void shut() {
-        shut = true;
+    synchronized void pause() {
+        paused = true;
     }
 
-    synchronized void open() {
-        shut = false;
+    synchronized void resume() {
+        paused = false;
         notifyAll();
     }
 
@@ -27,17 +27,17 @@ final class ProxyGate {
     }
 
     /// How much may be read at once.
-    synchronized int pieceBytes(boolean towardsClient) {
+    synchronized int chunkBytes(boolean towardsClient) {
         return towardsClient && bytesPerSecond > 0
-                ? Math.clamp(bytesPerSecond / PIECES, 1, CHUNK_BYTES)
+                ? Math.clamp(bytesPerSecond / CHUNKS_PER_SECOND, 1, CHUNK_BYTES)
                 : CHUNK_BYTES;
     }
 
     /// Waits until the gate is open, and at a limit for as long as `bytes` take.
-    void pass(boolean towardsClient, int bytes) throws InterruptedException {
+    void awaitPermit(boolean towardsClient, int bytes) throws InterruptedException {
         long pauseMs;
         synchronized (this) {
-            while (shut) {
+            while (paused) {
                 wait();
             }
             pauseMs =

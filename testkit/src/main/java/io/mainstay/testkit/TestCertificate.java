@@ -23,18 +23,18 @@ public record TestCertificate(Path certificate, Path key, Path keyStore, Path tr
 
     /// @param folder gets the files
     /// @param algorithm `RSA` or `EC`
-    public static TestCertificate make(Path folder, String algorithm)
+    public static TestCertificate create(Path directory, String algorithm)
             throws IOException, InterruptedException, GeneralSecurityException {
-        return make(folder, algorithm, "CN=node");
+        return create(directory, algorithm, "CN=node");
     }
 
     /// @param subject such as `CN=orders,O=Shop`
     /// @param names of hosts that it is for; none: localhost
-    public static TestCertificate make(
-            Path folder, String algorithm, String subject, String... names)
+    public static TestCertificate create(
+            Path directory, String algorithm, String subject, String... names)
             throws IOException, InterruptedException, GeneralSecurityException {
-        Files.createDirectories(folder);
-        Path store = folder.resolve("key.p12");
+        Files.createDirectories(directory);
+        Path store = directory.resolve("key.p12");
         keytool(
                 "-genkeypair",
                 "-alias",
@@ -59,13 +59,13 @@ public record TestCertificate(Path certificate, Path key, Path keyStore, Path tr
         try (InputStream in = Files.newInputStream(store)) {
             keys.load(in, PASSWORD.toCharArray());
         }
-        Path certificate = folder.resolve("certificate.pem");
-        Path key = folder.resolve("key.pem");
+        Path certificate = directory.resolve("certificate.pem");
+        Path key = directory.resolve("key.pem");
         Files.writeString(
                 certificate, pem("CERTIFICATE", keys.getCertificate("node").getEncoded()));
         Files.writeString(
                 key, pem("PRIVATE KEY", keys.getKey("node", PASSWORD.toCharArray()).getEncoded()));
-        Path trusted = folder.resolve("trust.p12");
+        Path trusted = directory.resolve("trust.p12");
         keytool(
                 "-importcert",
                 "-noprompt",
@@ -82,23 +82,23 @@ public record TestCertificate(Path certificate, Path key, Path keyStore, Path tr
         return new TestCertificate(certificate, key, store, trusted);
     }
 
-    private static String pem(String what, byte[] bytes) {
+    private static String pem(String label, byte[] bytes) {
         return "-----BEGIN "
-                + what
+                + label
                 + "-----\n"
                 + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes)
                 + "\n-----END "
-                + what
+                + label
                 + "-----\n";
     }
 
     private static void keytool(String... arguments) throws IOException, InterruptedException {
-        List<String> line = new java.util.ArrayList<>(List.of(arguments));
-        line.addFirst(JavaProcess.sameJava().resolveSibling("keytool").toString());
+        List<String> command = new java.util.ArrayList<>(List.of(arguments));
+        command.addFirst(JavaProcess.sameJava().resolveSibling("keytool").toString());
         Path log = Files.createTempFile("keytool", ".log");
         try {
             Process process =
-                    new ProcessBuilder(line)
+                    new ProcessBuilder(command)
                             .redirectErrorStream(true)
                             .redirectOutput(log.toFile())
                             .start();

@@ -19,16 +19,16 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// A client, the proxy, and a node that says everything back.
 class FaultProxyTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final AtomicLong heard = new AtomicLong();
+    private final AtomicLong receivedBytes = new AtomicLong();
     private ServerSocket node;
     private FaultProxy proxy;
 
     @BeforeEach
     void open() throws IOException {
         node = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        Thread.ofVirtual().start(this::answer);
+        Thread.ofVirtual().start(this::acceptAll);
         proxy = FaultProxy.open(node.getLocalPort());
     }
 
@@ -38,7 +38,7 @@ class FaultProxyTest {
         node.close();
     }
 
-    private void answer() {
+    private void acceptAll() {
         while (!node.isClosed()) {
             try {
                 Socket socket = node.accept();
@@ -54,7 +54,7 @@ class FaultProxyTest {
         try (socket) {
             int read;
             while ((read = socket.getInputStream().read(buffer)) >= 0) {
-                heard.addAndGet(read);
+                receivedBytes.addAndGet(read);
                 socket.getOutputStream().write(buffer, 0, read);
             }
         } catch (IOException e) {
@@ -64,69 +64,69 @@ class FaultProxyTest {
 
     private Socket client() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), proxy.port());
-        socket.setSoTimeout((int) SOON.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         return socket;
     }
 
-    private static int ask(Socket socket, int value) throws IOException {
+    private static int roundTrip(Socket socket, int value) throws IOException {
         socket.getOutputStream().write(value);
         return socket.getInputStream().read();
     }
 
     @Test
-    void bytesPassAndTheEndOfOneSideReachesTheOther() throws IOException {
+    void bytesAndHalfCloseAreForwarded() throws IOException {
         try (Socket client = client()) {
-            assertThat(ask(client, 7)).isEqualTo(7);
+            assertThat(roundTrip(client, 7)).isEqualTo(7);
             client.shutdownOutput();
             assertThat(client.getInputStream().read()).isEqualTo(-1);
         }
-        Conditions.await("the connection to be over", SOON, () -> proxy.connections() == 0);
+        Conditions.await("the connection to be over", TIMEOUT, () -> proxy.connections() == 0);
     }
 
     @Test
-    void aCutIsAResetAndNewConnectionsAreServed() throws IOException {
+    void resetAffectsOnlyOpenConnections() throws IOException {
         try (Socket client = client();
-                Socket next = cutAndConnect(client)) {
+                Socket next = resetAndConnect(client)) {
             assertThatThrownBy(() -> client.getInputStream().read())
                     .isInstanceOf(SocketException.class)
                     .hasMessageContaining("reset");
-            assertThat(ask(next, 2)).isEqualTo(2);
+            assertThat(roundTrip(next, 2)).isEqualTo(2);
         }
     }
 
-    private Socket cutAndConnect(Socket client) throws IOException {
-        assertThat(ask(client, 1)).isEqualTo(1);
-        proxy.cut();
+    private Socket resetAndConnect(Socket client) throws IOException {
+        assertThat(roundTrip(client, 1)).isEqualTo(1);
+        proxy.resetConnections();
         return client();
     }
 
     @Test
-    void aFinishedConnectionEndsWithoutAReset() throws IOException {
+    void closedConnectionEndsWithoutAReset() throws IOException {
         try (Socket client = client()) {
-            assertThat(ask(client, 1)).isEqualTo(1);
-            proxy.finish();
+            assertThat(roundTrip(client, 1)).isEqualTo(1);
+            proxy.closeConnections();
             assertThat(client.getInputStream().read()).isEqualTo(-1);
         }
     }
 
     @Test
-    void refusedIsWhoComesNewUntilConnectionsAreAcceptedAgain() throws IOException {
+    void newConnectionsAreRefusedUntilAcceptedAgain() throws IOException {
         try (Socket client = client()) {
-            assertThat(ask(client, 1)).isEqualTo(1);
-            proxy.refuse();
+            assertThat(roundTrip(client, 1)).isEqualTo(1);
+            proxy.refuseConnections();
             assertThatThrownBy(this::client).isInstanceOf(ConnectException.class);
-            assertThat(ask(client, 2)).as("who was there goes on").isEqualTo(2);
-            proxy.accept();
+            assertThat(roundTrip(client, 2)).as("who was there goes on").isEqualTo(2);
+            proxy.acceptConnections();
             try (Socket next = client()) {
-                assertThat(ask(next, 3)).isEqualTo(3);
+                assertThat(roundTrip(next, 3)).isEqualTo(3);
             }
         }
     }
 
     @Test
-    void aHalfOpenConnectionSaysNothingUntilItIsHealedAndThenItIsReset() throws IOException {
+    void halfOpenConnectionIsSilentUntilHealResetsIt() throws IOException {
         try (Socket client = client()) {
-            assertThat(ask(client, 1)).isEqualTo(1);
+            assertThat(roundTrip(client, 1)).isEqualTo(1);
             proxy.halfOpen();
             try (Socket next = client()) {
                 client.getOutputStream().write(2);
@@ -136,11 +136,11 @@ class FaultProxyTest {
                     assertThatThrownBy(() -> socket.getInputStream().read())
                             .isInstanceOf(SocketTimeoutException.class);
                 }
-                assertThat(heard).hasValue(1);
+                assertThat(receivedBytes).hasValue(1);
 
                 proxy.heal();
                 for (Socket socket : new Socket[] {client, next}) {
-                    socket.setSoTimeout((int) SOON.toMillis());
+                    socket.setSoTimeout((int) TIMEOUT.toMillis());
                     assertThatThrownBy(() -> socket.getInputStream().read())
                             .isInstanceOf(SocketException.class)
                             .hasMessageContaining("reset");
@@ -148,27 +148,27 @@ class FaultProxyTest {
             }
         }
         try (Socket client = client()) {
-            assertThat(ask(client, 3)).isEqualTo(3);
+            assertThat(roundTrip(client, 3)).isEqualTo(3);
         }
     }
 
     @Test
-    void whatAStalledConnectionHoldsArrivesInOrderWhenItGoesOn() throws IOException {
+    void stalledBytesArriveInOrderAfterResume() throws IOException {
         try (Socket client = client()) {
-            assertThat(ask(client, 1)).isEqualTo(1);
+            assertThat(roundTrip(client, 1)).isEqualTo(1);
             proxy.stall();
             client.getOutputStream().write(new byte[] {2, 3});
             client.setSoTimeout(200);
             assertThatThrownBy(() -> client.getInputStream().read())
                     .isInstanceOf(SocketTimeoutException.class);
-            client.setSoTimeout((int) SOON.toMillis());
+            client.setSoTimeout((int) TIMEOUT.toMillis());
             proxy.resume();
             assertThat(client.getInputStream().readNBytes(2)).containsExactly(2, 3);
         }
     }
 
     @Test
-    void aSlowReaderHoldsTheSenderBack() throws Exception {
+    void slowReaderThrottlesTheSender() throws Exception {
         int bytes = 8 * 1024 * 1024;
         proxy.bytesPerSecond(1);
         try (Socket client = client()) {
@@ -184,11 +184,11 @@ class FaultProxyTest {
                                         }
                                     });
             assertThat(client.getInputStream().read()).isZero();
-            assertThat(heard.get()).isPositive().isLessThan(bytes);
+            assertThat(receivedBytes.get()).isPositive().isLessThan(bytes);
             proxy.bytesPerSecond(0);
             assertThat(client.getInputStream().readNBytes(bytes - 1)).hasSize(bytes - 1);
             sender.join();
-            assertThat(heard).hasValue(bytes);
+            assertThat(receivedBytes).hasValue(bytes);
         }
     }
 }

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 
 class JavaProcessTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// Says one line and waits to be ended.
     static final class Waiting {
@@ -21,8 +21,8 @@ class JavaProcessTest {
         public static void main(String[] arguments) throws InterruptedException {
             System.out.println("here with " + arguments[0]);
             // Counts, so that one sees whether it runs.
-            for (long beat = 0; ; beat++) {
-                System.out.println("beat " + beat);
+            for (long heartbeat = 0; ; heartbeat++) {
+                System.out.println("beat " + heartbeat);
                 Thread.sleep(10);
             }
         }
@@ -37,7 +37,7 @@ class JavaProcessTest {
                         System.getProperty("java.class.path"),
                         Waiting.class.getName(),
                         List.of("an argument"),
-                        folder.resolve("logs/waiting.log")));
+                        directory.resolve("logs/waiting.log")));
     }
 
     @Test
@@ -47,9 +47,9 @@ class JavaProcessTest {
                     "its line",
                     Duration.ofSeconds(30),
                     () -> process.log().contains("here with an argument"));
-            assertThat(process.alive()).isTrue();
+            assertThat(process.isAlive()).isTrue();
             process.kill();
-            assertThat(process.alive()).isFalse();
+            assertThat(process.isAlive()).isFalse();
         }
     }
 
@@ -74,29 +74,29 @@ class JavaProcessTest {
                     "further beats", Duration.ofSeconds(30), () -> process.log().length() > length);
             process.pause();
             process.kill();
-            assertThat(process.alive()).isFalse();
+            assertThat(process.isAlive()).isFalse();
         }
     }
 
     @Test
-    void aProcessThatRunsSaysWhatItsThreadsDo() {
+    void runningProcessProvidesAThreadDump() {
         try (JavaProcess process = waiting()) {
             Conditions.await(
                     "its beats", Duration.ofSeconds(60), () -> process.log().contains("beat 0"));
-            assertThat(process.logWithThreads()).contains("JavaProcessTest$Waiting.main");
+            assertThat(process.logWithThreadDump()).contains("JavaProcessTest$Waiting.main");
         }
     }
 
     @Test
-    void aProcessThatObeysTheSignalEndsByItself() {
+    void processExitsOnSigterm() {
         try (JavaProcess process = waiting()) {
             assertThat(process.terminate()).isTrue();
-            assertThat(process.alive()).isFalse();
+            assertThat(process.isAlive()).isFalse();
         }
     }
 
     @Test
-    void aConditionThatNeverHoldsSaysWhatWasWaitedFor() {
+    void timeoutErrorNamesTheCondition() {
         assertThatThrownBy(
                         () ->
                                 Conditions.await(

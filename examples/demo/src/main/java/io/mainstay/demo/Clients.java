@@ -1,6 +1,6 @@
 package io.mainstay.demo;
 
-import io.mainstay.testkit.StockService;
+import io.mainstay.testkit.DemoServiceProcess;
 
 import java.nio.file.Path;
 
@@ -14,7 +14,7 @@ record Clients(String shown, String death, Launcher launcher) {
     /// Starts one instance of the part `name` on a registry; returns at once.
     @FunctionalInterface
     interface Launcher {
-        StockService launch(Registry registry, Path logs, String name);
+        DemoServiceProcess launch(Registry registry, Path logs, String name);
     }
 
     /// @param target build folder of `examples/demo-service`
@@ -23,7 +23,7 @@ record Clients(String shown, String death, Launcher launcher) {
                 "the stock Eureka starter",
                 "only its lease of 3 s can tell",
                 (registry, logs, name) ->
-                        StockService.launch(
+                        DemoServiceProcess.launch(
                                 java,
                                 target,
                                 logs,
@@ -38,7 +38,7 @@ record Clients(String shown, String death, Launcher launcher) {
                 "Mainstay's starter",
                 "its connection tells, after a grace of 2 s",
                 (registry, logs, name) ->
-                        StockService.launchStreaming(
+                        DemoServiceProcess.launchStreaming(
                                 java,
                                 target,
                                 logs,

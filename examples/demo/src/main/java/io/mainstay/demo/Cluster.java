@@ -1,9 +1,9 @@
 package io.mainstay.demo;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
-import io.mainstay.testkit.Invitation;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
 
 import java.io.IOException;
@@ -27,12 +27,12 @@ record Cluster(List<NodeProcess> nodes) implements Registry {
         List<NodeProcess> nodes = new ArrayList<>();
         Cluster cluster = new Cluster(nodes);
         try {
-            String first = "127.0.0.1:" + HeldPorts.take();
+            String first = "127.0.0.1:" + ReservedPorts.reserve();
             for (int i = 1; i <= size; i++) {
                 List<String> settings = new ArrayList<>(List.of("node.id=node-" + i));
                 if (i > 1) {
-                    settings.add("peer.port=" + HeldPorts.take());
-                    settings.addAll(List.of(Invitation.ask(nodes.getFirst(), first)));
+                    settings.add("peer.port=" + ReservedPorts.reserve());
+                    settings.addAll(List.of(JoinSettings.request(nodes.getFirst(), first)));
                 }
                 nodes.add(
                         NodeProcess.start(
@@ -63,7 +63,7 @@ record Cluster(List<NodeProcess> nodes) implements Registry {
                 "the nodes to have each other's state",
                 Duration.ofMinutes(2),
                 () ->
-                        Http.get(nodes.getFirst().httpUrl() + "/api/v1/cluster")
+                        TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster")
                                 .body()
                                 .matches("(?s).*\"verdict\"\\s*:\\s*\"" + WHOLE + ".*"));
     }
@@ -117,7 +117,7 @@ record Cluster(List<NodeProcess> nodes) implements Registry {
 
     @Override
     public void startAgain() {
-        nodes.get(MORTAL).startAgain();
+        nodes.get(MORTAL).restart();
     }
 
     @Override

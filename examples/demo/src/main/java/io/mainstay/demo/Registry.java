@@ -1,7 +1,7 @@
 package io.mainstay.demo;
 
 import io.mainstay.testkit.EurekaServerProcess;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import java.io.IOException;
@@ -69,7 +69,7 @@ interface Registry extends AutoCloseable {
 
     /// As the other, from one server of several.
     default Set<String> up(String url, String service) throws IOException, InterruptedException {
-        Http.Answer answer = Http.get(url + "apps/" + service);
+        TestHttp.Response answer = TestHttp.get(url + "apps/" + service);
         Set<String> up = new TreeSet<>();
         if (answer.status() == 404) {
             return up;
@@ -94,7 +94,7 @@ interface Registry extends AutoCloseable {
     default void overrideStatus(String service, String instance, String status)
             throws IOException, InterruptedException {
         String url = eurekaUrl() + "apps/" + service + "/" + instance + "/status?value=" + status;
-        Http.Answer answer = Http.call("PUT", url, "");
+        TestHttp.Response answer = TestHttp.call("PUT", url, "");
         if (answer.status() != 200) {
             throw new IOException("HTTP status " + answer.status() + " for a status change");
         }
@@ -138,7 +138,7 @@ interface Registry extends AutoCloseable {
 
         @Override
         public void startAgain() {
-            node.startAgain();
+            node.restart();
         }
 
         @Override

@@ -1,6 +1,6 @@
 package io.mainstay.demo;
 
-import io.mainstay.testkit.StockService;
+import io.mainstay.testkit.DemoServiceProcess;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ final class Shop implements AutoCloseable {
     private final Clients clients;
     private final Registry registry;
     private final Path logs;
-    private final List<StockService> services = new ArrayList<>();
+    private final List<DemoServiceProcess> services = new ArrayList<>();
 
     Shop(Clients clients, Registry registry, Path logs) {
         this.clients = clients;
@@ -27,22 +27,22 @@ final class Shop implements AutoCloseable {
         return new Books(Clients.books(logs));
     }
 
-    StockService launch(String name) {
-        StockService service = clients.launcher().launch(registry, logs, name);
+    DemoServiceProcess launch(String name) {
+        DemoServiceProcess service = clients.launcher().launch(registry, logs, name);
         services.add(service);
         return service;
     }
 
     /// The instances that run, in the order of their start.
-    List<StockService> running() {
-        return services.stream().filter(service -> service.process().alive()).toList();
+    List<DemoServiceProcess> running() {
+        return services.stream().filter(service -> service.process().isAlive()).toList();
     }
 
     @Override
     public void close() {
         // All at once: a service says good-bye to the registry and that takes it a moment.
         List<Thread> closing = new ArrayList<>();
-        for (StockService service : running()) {
+        for (DemoServiceProcess service : running()) {
             closing.add(Thread.ofVirtual().start(service::close));
         }
         for (Thread thread : closing) {

@@ -1,7 +1,7 @@
 package io.mainstay.demo;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.StockService;
+import io.mainstay.testkit.DemoServiceProcess;
 
 import java.io.IOException;
 import java.io.PrintStream;
@@ -38,7 +38,7 @@ final class Story implements AutoCloseable {
     private final Shop shop;
     private final boolean shortly;
     private final OrderLoad load;
-    private final StockService spare;
+    private final DemoServiceProcess spare;
 
     /// How long anything may take. Grows with what the start of the shop took: the machine may have other work.
     private Duration patience;
@@ -83,19 +83,19 @@ final class Story implements AutoCloseable {
         }
     }
 
-    private StockService openShop() {
+    private DemoServiceProcess openShop() {
         progress.step(
                 (shortly
                                 ? "starting order, notification, payment and inventory with "
                                 : "starting order, notification, two payments and two inventories with ")
                         + shop.clients().shown());
         double from = progress.seconds();
-        List<StockService> services =
+        List<DemoServiceProcess> services =
                 (shortly ? FEWER_PARTS : PARTS).stream().map(shop::launch).toList();
-        services.forEach(StockService::awaitStarted);
+        services.forEach(DemoServiceProcess::awaitStarted);
         Duration took = Duration.ofMillis((long) (1_000 * (progress.seconds() - from)));
         patience = Collections.max(List.of(patience, took.multipliedBy(2)));
-        for (StockService client : services) {
+        for (DemoServiceProcess client : services) {
             awaitSeen(client, ids(services));
         }
         progress.seen("each sees all of them after %.1f s".formatted(progress.seconds() - from));
@@ -134,16 +134,16 @@ final class Story implements AutoCloseable {
         return !registry.amqpAddresses().isEmpty();
     }
 
-    private StockService add() throws IOException, InterruptedException {
+    private DemoServiceProcess add() throws IOException, InterruptedException {
         progress.step("adding a third inventory");
         long fromMs = System.currentTimeMillis();
-        StockService added = shop.launch(SCALED);
+        DemoServiceProcess added = shop.launch(SCALED);
         // The start of a JVM is nobody's delay: the clock runs from the registration.
         awaitRegistry(added, true);
         long registeredMs = System.currentTimeMillis();
         progress.seen("registered %d ms after its launch".formatted(registeredMs - fromMs));
         Map<String, Long> seen = new TreeMap<>();
-        for (StockService client : others(added)) {
+        for (DemoServiceProcess client : others(added)) {
             seen.put(
                     client.id(),
                     Math.max(0, awaitSighting(client, added, true, fromMs) - registeredMs));
@@ -153,13 +153,13 @@ final class Story implements AutoCloseable {
         return added;
     }
 
-    private void drain(StockService leaving) throws IOException, InterruptedException {
+    private void drain(DemoServiceProcess leaving) throws IOException, InterruptedException {
         progress.step("draining " + leaving.id() + ": out of service, then an ordinary end");
         long fromMs = System.currentTimeMillis();
         registry.overrideStatus(SCALED, leaving.id(), "OUT_OF_SERVICE");
         long registryMs = awaitRegistry(leaving, false) - fromMs;
         Map<String, Long> seen = new TreeMap<>();
-        for (StockService client : others(leaving)) {
+        for (DemoServiceProcess client : others(leaving)) {
             seen.put(client.id(), awaitSighting(client, leaving, false, fromMs) - fromMs);
         }
         leaving.process().terminate();
@@ -167,13 +167,13 @@ final class Story implements AutoCloseable {
         noFailures("no order failed while an instance was drained and ended", fromMs);
     }
 
-    private void kill(StockService victim) throws IOException, InterruptedException {
+    private void kill(DemoServiceProcess victim) throws IOException, InterruptedException {
         progress.step("SIGKILL to " + victim.id() + ": " + shop.clients().death());
         long fromMs = System.currentTimeMillis();
         victim.process().kill();
         long registryMs = awaitRegistry(victim, false) - fromMs;
         Map<String, Long> seen = new TreeMap<>();
-        for (StockService client : others(victim)) {
+        for (DemoServiceProcess client : others(victim)) {
             seen.put(client.id(), awaitSighting(client, victim, false, fromMs) - fromMs);
         }
         long spreadMs = fromMs + seen.values().stream().mapToLong(Long::longValue).max().orElse(0);
@@ -188,7 +188,7 @@ final class Story implements AutoCloseable {
     }
 
     private void killConsumer() throws IOException, InterruptedException {
-        StockService victim =
+        DemoServiceProcess victim =
                 shop.running().stream()
                         .filter(service -> service.id().startsWith(CONSUMER))
                         .findFirst()
@@ -203,7 +203,7 @@ final class Story implements AutoCloseable {
         open.removeAll(shop.books().entered("paid"));
         long registryMs = awaitRegistry(victim, CONSUMER, false) - killedMs;
         Map<String, Long> seen = new TreeMap<>();
-        for (StockService client : others(victim)) {
+        for (DemoServiceProcess client : others(victim)) {
             seen.put(client.id(), awaitSighting(client, victim, false, fromMs) - killedMs);
         }
         Conditions.await(
@@ -255,8 +255,8 @@ final class Story implements AutoCloseable {
             revive(before);
         }
         Set<String> gone = new TreeSet<>();
-        for (StockService client : shop.running()) {
-            for (StockService.Sighting sighting : client.sightings()) {
+        for (DemoServiceProcess client : shop.running()) {
+            for (DemoServiceProcess.DiscoveryEvent sighting : client.discoveryEvents()) {
                 if (!sighting.present() && sighting.atMs() >= fromMs) {
                     gone.add(sighting.id() + " at " + client.id());
                 }
@@ -282,7 +282,7 @@ final class Story implements AutoCloseable {
 
     /// Each service may have been led by the node that is gone. An override that says what is so already changes nothing for anybody.
     private void awaitChanges() {
-        for (StockService service : shop.running()) {
+        for (DemoServiceProcess service : shop.running()) {
             String name = service.id().substring(0, service.id().indexOf(':'));
             Conditions.await(
                     "a change of " + name,
@@ -369,11 +369,11 @@ final class Story implements AutoCloseable {
                         : failures.size() + " failed, first: " + failures.getFirst().why());
     }
 
-    private long awaitRegistry(StockService service, boolean present) {
+    private long awaitRegistry(DemoServiceProcess service, boolean present) {
         return awaitRegistry(service, SCALED, present);
     }
 
-    private long awaitRegistry(StockService service, String name, boolean present) {
+    private long awaitRegistry(DemoServiceProcess service, String name, boolean present) {
         Conditions.await(
                 "the registry to " + (present ? "show " : "drop ") + service.id(),
                 patience,
@@ -382,12 +382,12 @@ final class Story implements AutoCloseable {
     }
 
     private long awaitSighting(
-            StockService client, StockService service, boolean present, long fromMs) {
-        return Conditions.value(
+            DemoServiceProcess client, DemoServiceProcess service, boolean present, long fromMs) {
+        return Conditions.awaitValue(
                 client.id() + " to see " + service.id() + (present ? " come" : " go"),
                 patience,
                 () -> {
-                    for (StockService.Sighting sighting : client.sightings()) {
+                    for (DemoServiceProcess.DiscoveryEvent sighting : client.discoveryEvents()) {
                         if (sighting.atMs() >= fromMs
                                 && sighting.present() == present
                                 && sighting.id().equals(service.id())) {
@@ -398,9 +398,9 @@ final class Story implements AutoCloseable {
                 });
     }
 
-    private void awaitSeen(StockService client, Set<String> ids) {
+    private void awaitSeen(DemoServiceProcess client, Set<String> ids) {
         Conditions.await(
-                client.id() + " to see " + ids, patience, () -> client.sees().containsAll(ids));
+                client.id() + " to see " + ids, patience, () -> client.visibleInstances().containsAll(ids));
     }
 
     private Set<String> registered(String url) throws IOException, InterruptedException {
@@ -411,11 +411,11 @@ final class Story implements AutoCloseable {
         return all;
     }
 
-    private List<StockService> others(StockService one) {
+    private List<DemoServiceProcess> others(DemoServiceProcess one) {
         return shop.running().stream().filter(service -> service != one).toList();
     }
 
-    private static Set<String> ids(List<StockService> services) {
+    private static Set<String> ids(List<DemoServiceProcess> services) {
         Set<String> ids = new TreeSet<>();
         services.forEach(service -> ids.add(service.id()));
         return ids;
@@ -426,7 +426,7 @@ final class Story implements AutoCloseable {
         out.printf(
                 "%n%s: %s   clients: %s%n",
                 registry.name(), registry.consoleUrl(), registry.clientUrls());
-        for (StockService service : shop.running()) {
+        for (DemoServiceProcess service : shop.running()) {
             out.printf(
                     "  %-22s %s/sightings   pid %d%n",
                     service.id(), service.url(), service.process().pid());

@@ -123,7 +123,7 @@ final class Amqp implements AutoCloseable {
 
     /// Takes the next message and acknowledges it; waits for it.
     static GetResponse take(Channel channel, String queue) {
-        return Conditions.value("a message in " + queue, SOON, () -> channel.basicGet(queue, true));
+        return Conditions.awaitValue("a message in " + queue, SOON, () -> channel.basicGet(queue, true));
     }
 
     static String takeText(Channel channel, String queue) {

@@ -3,7 +3,7 @@ package io.mainstay.it.amqp;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.it.cluster.ThreeNodes;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.jspecify.annotations.Nullable;
@@ -106,7 +106,7 @@ final class Broker implements AutoCloseable {
 
     /// What our node tells Prometheus.
     String metrics() throws Exception {
-        return Http.get(Objects.requireNonNull(node).httpUrl() + "/metrics").body();
+        return TestHttp.get(Objects.requireNonNull(node).httpUrl() + "/metrics").body();
     }
 
     /// As `guest`, without recovery: what breaks shall be seen.

@@ -97,7 +97,7 @@ class CopiesTest {
 
     private static void reject(Channel channel, String queue) throws Exception {
         GetResponse got =
-                Conditions.value("a message", Amqp.SOON, () -> channel.basicGet(queue, false));
+                Conditions.awaitValue("a message", Amqp.SOON, () -> channel.basicGet(queue, false));
         channel.basicReject(got.getEnvelope().getDeliveryTag(), false);
     }
 

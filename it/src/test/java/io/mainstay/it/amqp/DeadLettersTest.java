@@ -31,7 +31,7 @@ class DeadLettersTest {
 
     private static void reject(Channel channel, String queue) {
         GetResponse got =
-                Conditions.value("a message", Amqp.SOON, () -> channel.basicGet(queue, false));
+                Conditions.awaitValue("a message", Amqp.SOON, () -> channel.basicGet(queue, false));
         try {
             channel.basicReject(got.getEnvelope().getDeliveryTag(), false);
         } catch (java.io.IOException e) {

@@ -162,7 +162,7 @@ class DelayedMessagesTest {
         Inbox again = Inbox.on(channel, amqp.boundQueue(channel, retry, ""), true, Map.of());
         Amqp.publish(channel, "", work, delayed(300), "m");
         long begun = System.currentTimeMillis();
-        var got = Conditions.value("the message", Amqp.SOON, () -> channel.basicGet(work, false));
+        var got = Conditions.awaitValue("the message", Amqp.SOON, () -> channel.basicGet(work, false));
         channel.basicReject(got.getEnvelope().getDeliveryTag(), false);
         assertThat(again.nextText()).isEqualTo("m");
         assertThat(System.currentTimeMillis() - begun).isGreaterThanOrEqualTo(300);

@@ -62,7 +62,7 @@ class DelayedRestartTest {
             assertThat(waiting(node)).isEqualTo(LATER);
 
             node.kill();
-            node.startAgain();
+            node.restart();
             assertThat(waiting(node)).isEqualTo(LATER);
 
             Set<String> came = ConcurrentHashMap.newKeySet();
@@ -78,7 +78,7 @@ class DelayedRestartTest {
             node.kill();
             cut.abort();
 
-            node.startAgain();
+            node.restart();
             try (Connection connection = broker.factory().newConnection()) {
                 consume(connection, came);
                 Conditions.await("all came", Amqp.SOON, () -> came.size() == SOON);

@@ -147,7 +147,7 @@ class ErrorsTest {
         // Its number may be used again.
         int number = bad.getChannelNumber();
         Channel again =
-                Conditions.value(
+                Conditions.awaitValue(
                         "a channel with the number of the closed one",
                         Amqp.SOON,
                         () -> connection.createChannel(number));

@@ -65,7 +65,7 @@ class ExactlyOnceTest {
                         Amqp.SOON,
                         () -> number(database, "select count(*) from outbox where sent") >= sent);
                 node.kill();
-                node.startAgain();
+                node.restart();
             }
             publisher.join();
             Conditions.await(

@@ -90,7 +90,7 @@ class FullDiskTest {
             // Seen from outside, that it was taken is not that it is stored.
             awaitEmpty(consuming);
             node.kill();
-            node.startAgain();
+            node.restart();
             try (Connection connection = broker.factory().newConnection()) {
                 Channel channel = connection.createChannel();
                 assertThat(channel.queueDeclarePassive(QUEUE).getMessageCount())

@@ -71,7 +71,7 @@ class KillInTransactionsTest {
                 for (Thread publisher : publishers) {
                     publisher.join();
                 }
-                node.startAgain();
+                node.restart();
                 for (String queue : QUEUES) {
                     Map<Integer, Integer> found = drain(broker, queue);
                     assertThat(found.keySet())

@@ -67,7 +67,7 @@ class KillUnderPublishersTest {
                 for (Thread publisher : publishers) {
                     publisher.join();
                 }
-                node.startAgain();
+                node.restart();
                 Set<String> missing = new TreeSet<>(confirmed);
                 missing.removeAll(drain(broker, round));
                 assertThat(missing).as("lost in %s", place).isEmpty();

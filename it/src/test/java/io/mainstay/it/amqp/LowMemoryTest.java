@@ -9,7 +9,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,7 @@ class LowMemoryTest {
             Socket greedy = holdInTransactions(Broker.of(node).factory());
             Conditions.await("the publisher to be blocked", Amqp.SOON, () -> !told.isEmpty());
             assertThat(told).containsExactly("blocked: low on memory");
-            Http.Answer health = health(node);
+            TestHttp.Response health = health(node);
             assertThat(health.status()).isEqualTo(503);
             assertThat(health.body()).contains("\"resource\":\"memory\"");
             assertThat(metrics(node)).contains("mainstay_memory_low 1");
@@ -109,10 +109,10 @@ class LowMemoryTest {
         return sockets.getFirst();
     }
 
-    private static Http.Answer health(NodeProcess node) throws Exception {
+    private static TestHttp.Response health(NodeProcess node) throws Exception {
         String guest =
                 Base64.getEncoder().encodeToString("guest:guest".getBytes(StandardCharsets.UTF_8));
-        return Http.call(
+        return TestHttp.call(
                 "GET",
                 "http://127.0.0.1:" + node.managementPort() + "/api/health/checks/alarms",
                 "",
@@ -122,6 +122,6 @@ class LowMemoryTest {
     }
 
     private static String metrics(NodeProcess node) throws Exception {
-        return Http.get(node.httpUrl() + "/metrics").body();
+        return TestHttp.get(node.httpUrl() + "/metrics").body();
     }
 }

@@ -11,7 +11,7 @@ import com.rabbitmq.client.Envelope;
 import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -107,7 +107,7 @@ class ManyLaggingQueuesTest {
                 assertThat(body.getInt()).isEqualTo(++last[publisher]);
                 next.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
             }
-            Http.Answer overview = Http.get(node.httpUrl() + "/metrics");
+            TestHttp.Response overview = TestHttp.get(node.httpUrl() + "/metrics");
             assertThat(overview.status()).isEqualTo(200);
             assertThat(node.process().log()).doesNotContain("OutOfMemoryError", "fenced");
         }

@@ -75,7 +75,7 @@ class OutboxRelayTest {
                 Conditions.await("some to be sent", Amqp.SOON, () -> waiting(database) < COUNT / 2);
                 node.kill();
                 add(database, "", "orders", sent.subList(COUNT / 2, COUNT));
-                node.startAgain();
+                node.restart();
                 relay.wake();
                 Conditions.await(
                         "the two that nobody takes", Amqp.SOON, () -> waiting(database) == 2);

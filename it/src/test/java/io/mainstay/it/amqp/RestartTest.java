@@ -39,7 +39,7 @@ class RestartTest {
                 } else {
                     node.kill();
                 }
-                node.startAgain();
+                node.restart();
                 check(broker, suffix);
             }
         }

@@ -56,7 +56,7 @@ class StreamAfterKillTest {
             Set<String> confirmed = new HashSet<>();
             for (int round = 0; round < ROUNDS; round++) {
                 round(broker, node, confirmed);
-                node.startAgain();
+                node.restart();
                 check(broker, confirmed);
             }
         }

@@ -54,8 +54,8 @@ class TlsTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node's TLS");
-        own = TestCertificate.make(folder.resolve("node-tls"), "EC");
-        orders = TestCertificate.make(folder.resolve("orders-tls"), "RSA", SUBJECT);
+        own = TestCertificate.create(folder.resolve("node-tls"), "EC");
+        orders = TestCertificate.create(folder.resolve("orders-tls"), "RSA", SUBJECT);
         Path clientCa = folder.resolve("ca.pem");
         Files.copy(orders.certificate(), clientCa);
         node =

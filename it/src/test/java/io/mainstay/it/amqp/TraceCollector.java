@@ -119,7 +119,7 @@ final class TraceCollector implements AutoCloseable {
 
     /// Waits for so many spans of one trace.
     List<Seen> await(String trace, int count) {
-        return Conditions.value(
+        return Conditions.awaitValue(
                 count + " spans of trace " + trace + " among " + spans,
                 Amqp.SOON,
                 () -> {
@@ -130,7 +130,7 @@ final class TraceCollector implements AutoCloseable {
 
     /// Waits for the one span of a trace whose name begins so.
     Seen one(String trace, String name) {
-        return Conditions.value(
+        return Conditions.awaitValue(
                 "a span " + name + " of trace " + trace,
                 Amqp.SOON,
                 () ->

@@ -11,7 +11,7 @@ import com.rabbitmq.client.GetResponse;
 
 import io.mainstay.it.amqp.TraceCollector.Seen;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
 import io.opentelemetry.proto.trace.v1.Span.SpanKind;
 
@@ -57,7 +57,7 @@ class TracesTest {
     @BeforeAll
     static void start() throws Exception {
         assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node's traces");
-        collector = new TraceCollector(HeldPorts.take());
+        collector = new TraceCollector(ReservedPorts.reserve());
         node =
                 NodeProcess.start(
                         folder.resolve("node"),
@@ -222,7 +222,7 @@ class TracesTest {
 
     private long get(String from) throws Exception {
         GetResponse got =
-                Conditions.value("a message", Amqp.SOON, () -> channel.basicGet(from, false));
+                Conditions.awaitValue("a message", Amqp.SOON, () -> channel.basicGet(from, false));
         return got.getEnvelope().getDeliveryTag();
     }
 
@@ -292,7 +292,7 @@ class TracesTest {
                 () -> metric("mainstay_traces_lost_total") > 0);
 
         collector = new TraceCollector(port);
-        Conditions.value(
+        Conditions.awaitValue(
                 "spans again",
                 Amqp.SOON,
                 () -> {

@@ -12,7 +12,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.ShutdownSignalException;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterAll;
@@ -66,8 +66,8 @@ class UsersTest {
     private static void call(String method, String path, String json) throws Exception {
         String guest =
                 Base64.getEncoder().encodeToString("guest:guest".getBytes(StandardCharsets.UTF_8));
-        Http.Answer answer =
-                Http.call(
+        TestHttp.Response answer =
+                TestHttp.call(
                         method,
                         "http://127.0.0.1:" + node.managementPort() + path,
                         json,

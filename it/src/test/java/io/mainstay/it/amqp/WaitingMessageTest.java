@@ -80,7 +80,7 @@ class WaitingMessageTest {
                     "some to have passed", Amqp.SOON, () -> published.get() >= BEFORE_KILL);
             node.kill();
             killed.join();
-            node.startAgain();
+            node.restart();
             try (Connection connection = broker.factory().newConnection()) {
                 passBy(connection, new AtomicLong());
                 awaitSmallJournal();

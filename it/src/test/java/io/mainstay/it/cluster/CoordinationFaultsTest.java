@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.zookeeper.ZooKeeperClients;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -134,7 +134,7 @@ class CoordinationFaultsTest {
     }
 
     private static int leader(ThreeNodes cluster) {
-        return Conditions.value(
+        return Conditions.awaitValue(
                 "a leader of the tree",
                 BOUND,
                 () -> {
@@ -142,7 +142,7 @@ class CoordinationFaultsTest {
                         try {
                             Matcher leader =
                                     LEADER.matcher(
-                                            Http.get(node.httpUrl() + "/api/v1/cluster").body());
+                                            TestHttp.get(node.httpUrl() + "/api/v1/cluster").body());
                             if (leader.find() && Integer.parseInt(leader.group(1)) > 0) {
                                 return Integer.parseInt(leader.group(1)) - 1;
                             }
@@ -159,7 +159,7 @@ class CoordinationFaultsTest {
         switch (kind) {
             case KILL -> {
                 node.kill();
-                node.startAgain();
+                node.restart();
             }
             case PAUSE -> {
                 node.process().pause();
@@ -168,7 +168,7 @@ class CoordinationFaultsTest {
             }
             case PLANNED_STOP -> {
                 node.terminate();
-                node.startAgain();
+                node.restart();
             }
         }
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.Network;
+import io.mainstay.testkit.network.TestNetwork;
 import io.mainstay.testkit.network.ProxiedNetwork;
 
 import org.junit.jupiter.api.Test;
@@ -46,7 +46,7 @@ class CutOffTest {
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void whoLivesOnANodeThatIsCutOffIsThereAfterwards() throws Exception {
-        try (Network network = new ProxiedNetwork(3, folder);
+        try (TestNetwork network = new ProxiedNetwork(3, folder);
                 ThreeNodes cluster =
                         new ThreeNodes(folder, network.hosts(), "registry.cut-off-ms=1000")) {
             List<NodeProcess> nodes = cluster.nodes();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.Host;
+import io.mainstay.testkit.network.TestHost;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -35,13 +35,13 @@ class DtmUpgradeTest {
                 program.isEmpty()
                         ? EarlierBuild.classpath(directory, "ee71b888")
                         : program + "/lib/*";
-        List<Host> hosts = List.of(Host.here(), Host.here(), Host.here());
+        List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
         try (ThreeNodes cluster =
                 new ThreeNodes(
                         released, directory.resolve("cluster"), hosts, "cluster.replicas=true")) {
             NodeProcess node = cluster.nodes().getFirst();
             assertThat(node.terminate()).isTrue();
-            node.startAgain(JavaProcess.sameClasspath());
+            node.restart(JavaProcess.sameClasspath());
             cluster.awaitVoters();
 
             assertThat(send(node, "prepare", "late", "")).startsWith("200");

@@ -1,7 +1,7 @@
 package io.mainstay.it.cluster;
 
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.Network;
+import io.mainstay.testkit.network.TestNetwork;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ enum Fault {
     /// Does it, and returns when it is over and all nodes run.
     ///
     /// @return whether it had an effect
-    boolean happen(List<NodeProcess> nodes, Network network, Random random, Duration lease)
+    boolean happen(List<NodeProcess> nodes, TestNetwork network, Random random, Duration lease)
             throws InterruptedException {
         int one = random.nextInt(nodes.size());
         int other = (one + 1 + random.nextInt(nodes.size() - 1)) % nodes.size();
@@ -59,12 +59,12 @@ enum Fault {
             case LONG_PAUSE -> pause(node, longMs);
             case KILL -> {
                 node.kill();
-                node.startAgain();
+                node.restart();
                 yield true;
             }
             case PLANNED_STOP -> {
                 boolean inOrder = node.terminate();
-                node.startAgain();
+                node.restart();
                 yield inOrder;
             }
             case KILL_OF_ALL -> killAll(nodes);
@@ -97,13 +97,13 @@ enum Fault {
                         .map(
                                 each ->
                                         CompletableFuture.runAsync(
-                                                each::startAgain, Thread.ofPlatform()::start))
+                                                each::restart, Thread.ofPlatform()::start))
                         .toList();
         starts.forEach(CompletableFuture::join);
         return true;
     }
 
-    private static boolean alone(int one, int nodes, Network network, long ms)
+    private static boolean alone(int one, int nodes, TestNetwork network, long ms)
             throws InterruptedException {
         for (int other = 0; other < nodes; other++) {
             if (other != one) {
@@ -114,7 +114,7 @@ enum Fault {
         return heal(network, ms);
     }
 
-    private static boolean heal(Network network, long afterMs) throws InterruptedException {
+    private static boolean heal(TestNetwork network, long afterMs) throws InterruptedException {
         Thread.sleep(afterMs);
         return network.heal();
     }

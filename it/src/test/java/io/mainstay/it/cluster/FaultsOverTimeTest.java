@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.Network;
+import io.mainstay.testkit.network.TestNetwork;
 import io.mainstay.testkit.network.ProxiedNetwork;
 
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ class FaultsOverTimeTest {
     void nothingConfirmedIsLost() throws Exception {
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
         RegisterClient.Shared register = new RegisterClient.Shared();
-        try (Network network = new ProxiedNetwork(3, folder);
+        try (TestNetwork network = new ProxiedNetwork(3, folder);
                 ThreeNodes cluster = new ThreeNodes(folder, network.hosts());
                 RecoveringApplication application =
                         new RecoveringApplication(cluster.nodes(), "orders");
@@ -76,7 +76,7 @@ class FaultsOverTimeTest {
     }
 
     private static void letFail(
-            ThreeNodes cluster, Network network, Timeline timeline, Random random)
+            ThreeNodes cluster, TestNetwork network, Timeline timeline, Random random)
             throws Exception {
         while (true) {
             for (Fault fault : Fault.plan(40, random)) {

@@ -52,8 +52,8 @@ class FiveNodesTest {
                 five.kill();
                 awaitMore(queue);
                 awaitStatus(four, "No node may be lost at this moment: ");
-                two.startAgain();
-                five.startAgain();
+                two.restart();
+                five.restart();
                 awaitStatus(four, "or two of which one has no copies of queues.");
                 queue.end();
                 assertThat(queue.noticed).isEmpty();

@@ -3,8 +3,8 @@ package io.mainstay.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +40,7 @@ class FoundTogetherTest {
     @TempDir Path folder;
 
     private final List<String> addresses =
-            IntStream.range(0, 3).mapToObj(i -> "127.0.0.1:" + HeldPorts.take()).toList();
+            IntStream.range(0, 3).mapToObj(i -> "127.0.0.1:" + ReservedPorts.reserve()).toList();
     private final List<NodeProcess> nodes = new ArrayList<>();
 
     @AfterEach
@@ -61,7 +61,7 @@ class FoundTogetherTest {
     private Set<String> pictures() throws IOException, InterruptedException {
         Set<String> pictures = new HashSet<>();
         for (NodeProcess node : nodes) {
-            String body = Http.get(node.httpUrl() + "/api/v1/cluster").body();
+            String body = TestHttp.get(node.httpUrl() + "/api/v1/cluster").body();
             Matcher cluster = CLUSTER.matcher(body);
             assertThat(cluster.find()).as(body).isTrue();
             Matcher each = NODE.matcher(body);
@@ -80,7 +80,7 @@ class FoundTogetherTest {
                 "three voters in everything that is copied",
                 LONG,
                 () -> {
-                    String body = Http.get(nodes.get(1).httpUrl() + "/api/v1/cluster").body();
+                    String body = TestHttp.get(nodes.get(1).httpUrl() + "/api/v1/cluster").body();
                     Matcher group = VOTERS.matcher(body);
                     Set<Integer> voters = new HashSet<>();
                     while (group.find()) {
@@ -91,7 +91,7 @@ class FoundTogetherTest {
     }
 
     private static void awaitShown(NodeProcess node, String id) {
-        Conditions.await(id, LONG, () -> Http.get(node.eurekaUrl() + "apps/").body().contains(id));
+        Conditions.await(id, LONG, () -> TestHttp.get(node.eurekaUrl() + "apps/").body().contains(id));
     }
 
     private static void empty(Path directory) throws IOException {
@@ -130,7 +130,7 @@ class FoundTogetherTest {
         NodeProcess lost = nodes.get(founder);
         lost.kill();
         empty(folder.resolve(founder + "/data"));
-        lost.startAgain();
+        lost.restart();
         awaitShown(lost, client.id());
         Conditions.await(
                 "the same cluster with the new node in the place of the old one",

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -34,8 +34,8 @@ class GatewayClusterTest {
     @TempDir Path folder;
 
     private static void route(NodeProcess node, String id, String target) throws Exception {
-        Http.Answer answer =
-                Http.call(
+        TestHttp.Response answer =
+                TestHttp.call(
                         "PUT",
                         node.httpUrl() + "/api/v1/gateway/routes/" + id,
                         """
@@ -76,7 +76,7 @@ class GatewayClusterTest {
             NodeProcess first = three.nodes().getFirst();
             NodeProcess last = three.nodes().getLast();
             assertThat(
-                            Http.call(
+                            TestHttp.call(
                                             "PUT",
                                             last.httpUrl()
                                                     + "/api/v1/registry/instances/ORDERS/one?namespace=team-a",
@@ -124,7 +124,7 @@ class GatewayClusterTest {
                 "a change under another leader",
                 SOON,
                 () ->
-                        Http.call(
+                        TestHttp.call(
                                                 "PUT",
                                                 last.httpUrl() + "/api/v1/gateway/routes/b",
                                                 "{\"uri\":\"no://op\",\"predicates\":[\"Path=/b\"],\"filters\":[\"Respond=200,b\"]}")
@@ -133,13 +133,13 @@ class GatewayClusterTest {
         Conditions.await(
                 "the new route on the other node",
                 SOON,
-                () -> Http.get("http://127.0.0.1:" + gateway(second) + "/b").body().equals("b"));
+                () -> TestHttp.get("http://127.0.0.1:" + gateway(second) + "/b").body().equals("b"));
     }
 
     /// Twenty at once and one a minute, of which each node would allow as many if it counted alone.
     private static void limitIsThatOfAllNodes(List<NodeProcess> nodes) throws Exception {
-        Http.Answer made =
-                Http.call(
+        TestHttp.Response made =
+                TestHttp.call(
                         "PUT",
                         nodes.getFirst().httpUrl() + "/api/v1/gateway/routes/few",
                         """
@@ -152,9 +152,9 @@ class GatewayClusterTest {
         int allowed = 0;
         for (NodeProcess node : nodes) {
             String url = "http://127.0.0.1:" + gateway(node) + "/few";
-            Conditions.await("the limited route", SOON, () -> Http.get(url).status() != 404);
+            Conditions.await("the limited route", SOON, () -> TestHttp.get(url).status() != 404);
             for (int i = 0; i < 40; i++) {
-                allowed += Http.get(url).status() == 200 ? 1 : 0;
+                allowed += TestHttp.get(url).status() == 200 ? 1 : 0;
             }
         }
         assertThat(allowed).isBetween(10, 30);
@@ -162,7 +162,7 @@ class GatewayClusterTest {
 
     /// The port opens with the first route, and each node has a free one.
     private static int gateway(NodeProcess node) throws Exception {
-        String overview = Http.get(node.httpUrl() + "/api/v1/overview").body();
+        String overview = TestHttp.get(node.httpUrl() + "/api/v1/overview").body();
         var address =
                 java.util.regex.Pattern.compile("\"gateway\"\\s*:\\s*\"http://127.0.0.1:(\\d+)\"")
                         .matcher(overview);

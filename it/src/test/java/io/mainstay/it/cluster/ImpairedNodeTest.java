@@ -10,11 +10,11 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.cli.Json;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.Host;
+import io.mainstay.testkit.network.TestHost;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -47,7 +47,7 @@ class ImpairedNodeTest {
     void nodeWithLowDiskHandsOverAndTheOthersServe() throws Exception {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
         SmallDisk disk = new SmallDisk(folder.resolve("one"));
-        List<Host> hosts = List.of(disk.host(), Host.here(), Host.here());
+        List<TestHost> hosts = List.of(disk.host(), TestHost.local(), TestHost.local());
         try (ThreeNodes cluster = new ThreeNodes(folder, hosts, SmallDisk.SETTINGS)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
@@ -140,7 +140,7 @@ class ImpairedNodeTest {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
         SmallDisk first = new SmallDisk(folder.resolve("one"));
         SmallDisk second = new SmallDisk(folder.resolve("two"));
-        List<Host> hosts = List.of(first.host(), second.host(), Host.here());
+        List<TestHost> hosts = List.of(first.host(), second.host(), TestHost.local());
         try (ThreeNodes cluster = new ThreeNodes(folder, hosts, SmallDisk.SETTINGS)) {
             NodeProcess three = cluster.nodes().get(2);
             List<String> events = new CopyOnWriteArrayList<>();
@@ -172,7 +172,7 @@ class ImpairedNodeTest {
     void nodeWithNoSpaceLeftCatchesUpWhenThereIsSome() throws Exception {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
         SmallDisk disk = new SmallDisk(folder.resolve("one"));
-        List<Host> hosts = List.of(disk.host(), Host.here(), Host.here());
+        List<TestHost> hosts = List.of(disk.host(), TestHost.local(), TestHost.local());
         try (ThreeNodes cluster = new ThreeNodes(folder, hosts, SmallDisk.SETTINGS)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
@@ -233,14 +233,14 @@ class ImpairedNodeTest {
                 "#!/bin/sh\nexec '%s' \"$@\" -X amqp.memory-watermark-percent=10\n"
                         .formatted(JavaProcess.sameJava()));
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Host small =
-                new Host(
+        TestHost small =
+                new TestHost(
                         java,
                         List.of("-Xmx160m", "-Xmn80m", "-XX:MaxTenuringThreshold=0"),
                         "127.0.0.1",
-                        "127.0.0.1:" + HeldPorts.take());
+                        "127.0.0.1:" + ReservedPorts.reserve());
         try (ThreeNodes cluster =
-                new ThreeNodes(folder, List.of(small, Host.here(), Host.here()))) {
+                new ThreeNodes(folder, List.of(small, TestHost.local(), TestHost.local()))) {
             NodeProcess two = cluster.nodes().get(1);
 
             awaitBody(two, "/api/v1/overview", "Node one is low on memory");
@@ -279,7 +279,7 @@ class ImpairedNodeTest {
     }
 
     private static String get(NodeProcess node, String path) throws Exception {
-        return Http.get(node.httpUrl() + path).body();
+        return TestHttp.get(node.httpUrl() + path).body();
     }
 
     private static HttpResponse<String> management(NodeProcess node, String path) throws Exception {

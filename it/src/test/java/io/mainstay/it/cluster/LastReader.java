@@ -63,7 +63,7 @@ final class LastReader {
             try (ZooKeeper fresh = client(nodes.subList(2, 3))) {
                 await(fresh, States.CONNECTEDREADONLY);
                 assertThat(fresh.getChildren("/", false)).contains("own");
-                nodes.get(0).startAgain();
+                nodes.get(0).restart();
                 await(old, States.CONNECTED);
                 await(fresh, States.CONNECTED);
             }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.Program;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ class LostMachineTest {
                 "all of " + ids,
                 LONG,
                 () -> {
-                    String all = Http.get(node.eurekaUrl() + "apps/").body();
+                    String all = TestHttp.get(node.eurekaUrl() + "apps/").body();
                     return ids.stream().allMatch(id -> all.contains("\"" + id + "\""));
                 });
     }
@@ -60,9 +60,9 @@ class LostMachineTest {
                 assertThat(ask(one, "cluster", "remove", "one", "--yes").exitCode()).isEqualTo(6);
                 Program.Ended removed = ask(one, "cluster", "remove", "two", "--yes");
                 assertThat(removed.exitCode()).as(removed.toString()).isZero();
-                Conditions.await("the end of its process", LONG, () -> !two.process().alive());
+                Conditions.await("the end of its process", LONG, () -> !two.process().isAlive());
                 assertThat(two.process().log()).contains("was taken out of its cluster");
-                assertThatThrownBy(two::startAgain).hasMessageContaining("--discard");
+                assertThatThrownBy(two::restart).hasMessageContaining("--discard");
 
                 NodeProcess again = cluster.join("two", "--discard");
                 cluster.awaitVoters();

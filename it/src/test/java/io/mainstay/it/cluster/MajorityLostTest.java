@@ -9,7 +9,7 @@ import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.it.Program;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -46,7 +46,7 @@ class MajorityLostTest {
                 "all of " + ids,
                 LONG,
                 () -> {
-                    String all = Http.get(node.eurekaUrl() + "apps/").body();
+                    String all = TestHttp.get(node.eurekaUrl() + "apps/").body();
                     return ids.stream().allMatch(id -> all.contains("\"" + id + "\""));
                 });
     }
@@ -76,7 +76,7 @@ class MajorityLostTest {
                     "everything everywhere",
                     LONG,
                     () ->
-                            !BEHIND.matcher(Http.get(one.httpUrl() + "/api/v1/cluster").body())
+                            !BEHIND.matcher(TestHttp.get(one.httpUrl() + "/api/v1/cluster").body())
                                     .find());
             one.kill();
             three.kill();
@@ -89,7 +89,7 @@ class MajorityLostTest {
                             "knew 2 other nodes", "that have no copy here", "Nothing was changed");
             Program.Ended recovered = run("cluster", "recover", "--data", data("two"), "--yes");
             assertThat(recovered.exitCode()).as(recovered.toString()).isZero();
-            two.startAgain();
+            two.restart();
             awaitShown(two, registered);
             assertThat(waiting(two)).isEqualTo(MESSAGES);
             try (BeatingClient fresh = new BeatingClient("SHOP", "after", 60, List.of(two), 0)) {
@@ -150,11 +150,11 @@ class MajorityLostTest {
     /// It may be ready for a moment, before it has heard the word.
     private static String whyNot(NodeProcess node) {
         try {
-            node.startAgain();
+            node.restart();
         } catch (IllegalStateException refused) {
             return String.valueOf(refused.getMessage());
         }
-        Conditions.await("its end", LONG, () -> !node.process().alive());
+        Conditions.await("its end", LONG, () -> !node.process().isAlive());
         return node.process().log();
     }
 
@@ -165,7 +165,7 @@ class MajorityLostTest {
         assertThat(restored.exitCode()).as(restored.toString()).isZero();
         try (NodeProcess copy = NodeProcess.start(folder.resolve("copy"))) {
             awaitShown(copy, registered);
-            assertThat(Http.get(copy.httpUrl() + "/api/v1/cluster").body())
+            assertThat(TestHttp.get(copy.httpUrl() + "/api/v1/cluster").body())
                     .contains("One node: what it has is lost with its machine");
         }
     }

@@ -74,7 +74,7 @@ class PerfTestFaultsTest {
                 "messages of PerfTest",
                 LONG,
                 () -> {
-                    assertThat(load.alive()).as(load.log()).isTrue();
+                    assertThat(load.isAlive()).as(load.log()).isTrue();
                     return seconds(load) >= enough;
                 });
     }
@@ -94,7 +94,7 @@ class PerfTestFaultsTest {
                 if (fault % 2 == 0) {
                     leader.kill();
                     goOn(load);
-                    leader.startAgain();
+                    leader.restart();
                 } else {
                     leader.process().pause();
                     goOn(load);

@@ -229,7 +229,7 @@ class QueueFaultsTest {
             pauses.computeIfAbsent(kind, any -> new ArrayList<>()).add(pause.toMillis());
         }
         if (kind == Fault.KILL || kind == Fault.PLANNED_STOP) {
-            node.startAgain();
+            node.restart();
         }
     }
 }

@@ -176,7 +176,7 @@ final class RegisterClient implements AutoCloseable {
 
     /// Changes the register and returns its version.
     int change() {
-        return Conditions.value(
+        return Conditions.awaitValue(
                 "a change of the register",
                 PATIENCE,
                 () -> {
@@ -202,7 +202,7 @@ final class RegisterClient implements AutoCloseable {
 
     /// What stands below the root, as everybody would be told now.
     List<String> names() {
-        return Conditions.value(
+        return Conditions.awaitValue(
                 "the children of the root",
                 PATIENCE,
                 () -> {

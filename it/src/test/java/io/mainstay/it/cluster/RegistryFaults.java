@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.network.NamespaceNetwork;
-import io.mainstay.testkit.network.Network;
+import io.mainstay.testkit.network.TestNetwork;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ final class RegistryFaults {
         return all.toString();
     }
 
-    static void run(Network network, Path folder, int faults, long seed) throws Exception {
+    static void run(TestNetwork network, Path folder, int faults, long seed) throws Exception {
         Random random = new Random(seed);
         Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
         long longestMs = 0;

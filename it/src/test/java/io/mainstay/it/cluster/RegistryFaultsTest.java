@@ -35,7 +35,7 @@ class RegistryFaultsTest {
     @Timeout(value = 90, unit = TimeUnit.MINUTES)
     void nobodyHealthyIsForgotten() throws Exception {
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
-        if (PROXIED || !NamespaceNetwork.possible()) {
+        if (PROXIED || !NamespaceNetwork.isSupported()) {
             RegistryFaults.run(new ProxiedNetwork(3, folder), folder, FAULTS, seed);
             return;
         }
@@ -43,13 +43,13 @@ class RegistryFaultsTest {
                 JavaProcess.start(
                         new JavaProcess.Command(
                                 "faults",
-                                NamespaceNetwork.command(folder),
+                                NamespaceNetwork.isolatedJava(folder),
                                 flags(),
                                 System.getProperty("java.class.path"),
                                 RegistryFaults.class.getName(),
                                 List.of(folder.toString(), "" + FAULTS, "" + seed),
                                 folder.resolve("faults.log")))) {
-            Conditions.await("the end", Duration.ofMinutes(80), () -> !run.alive());
+            Conditions.await("the end", Duration.ofMinutes(80), () -> !run.isAlive());
             System.out.println(run.log());
             Path failure = folder.resolve(RegistryFaults.FAILURE);
             assertThat(failure)

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.mainstay.it.Program;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.Host;
+import io.mainstay.testkit.network.TestHost;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -45,7 +45,7 @@ class RollingUpgradeTest {
         NodeProcess next = nodes.get((nodes.indexOf(node) + 1) % nodes.size());
         queue.leave(node.amqpPort(), next.amqpPort());
         assertThat(node.terminate()).isTrue();
-        node.startAgain(classpath);
+        node.restart(classpath);
         cluster.awaitVoters();
     }
 
@@ -55,7 +55,7 @@ class RollingUpgradeTest {
                 JavaProcess.sameClasspath(),
                 NextRelease.classpath(folder),
                 nodes ->
-                        assertThat(Http.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body())
+                        assertThat(TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body())
                                 .containsPattern("\"format\"\\s*:\\s*" + (FormatLevel.NEWEST + 1)));
     }
 
@@ -77,7 +77,7 @@ class RollingUpgradeTest {
                 ask(nodes.getFirst(), "queue", "create", "near", "--argument", "x-copies=1");
         assertThat(ended.exitCode()).as(ended.toString()).isZero();
         nodes.getLast().terminate();
-        assertThatThrownBy(() -> nodes.getLast().startAgain(earlier))
+        assertThatThrownBy(() -> nodes.getLast().restart(earlier))
                 .hasMessageContaining("later release");
     }
 
@@ -90,7 +90,7 @@ class RollingUpgradeTest {
                 new ThreeNodes(
                         earlier,
                         folder,
-                        List.of(Host.here(), Host.here(), Host.here()),
+                        List.of(TestHost.local(), TestHost.local(), TestHost.local()),
                         "cluster.replicas=true")) {
             List<NodeProcess> nodes = cluster.nodes();
             try (Registrar load = new Registrar("SHOP", nodes);
@@ -125,7 +125,7 @@ class RollingUpgradeTest {
                     "all of " + registered,
                     LONG,
                     () -> {
-                        String all = Http.get(node.eurekaUrl() + "apps/").body();
+                        String all = TestHttp.get(node.eurekaUrl() + "apps/").body();
                         return registered.stream().allMatch(id -> all.contains("\"" + id + "\""));
                     });
         }

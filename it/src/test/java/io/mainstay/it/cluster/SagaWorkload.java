@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.transactions.Branches;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -45,7 +45,7 @@ final class SagaWorkload extends Workload {
                                 branches.url("/release"),
                                 branches.url(fails(number) ? "/decline" : "/pay"),
                                 branches.url("/refund"));
-        Http.Answer response = Http.call("POST", url(number, "submit"), saga);
+        TestHttp.Response response = TestHttp.call("POST", url(number, "submit"), saga);
         if (response.status() != 200) {
             throw new IOException(response.toString());
         }
@@ -61,7 +61,7 @@ final class SagaWorkload extends Workload {
                     DEADLINE,
                     () ->
                             JsonMapper.shared()
-                                    .readTree(Http.get(url(number, "query?gid=" + gid)).body())
+                                    .readTree(TestHttp.get(url(number, "query?gid=" + gid)).body())
                                     .at("/transaction/status")
                                     .asString()
                                     .equals(status));

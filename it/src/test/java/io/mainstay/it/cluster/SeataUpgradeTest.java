@@ -7,7 +7,7 @@ import io.mainstay.it.Program;
 import io.mainstay.it.transactions.SeataFixture;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.Host;
+import io.mainstay.testkit.network.TestHost;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -34,7 +34,7 @@ class SeataUpgradeTest {
                 program.isEmpty()
                         ? EarlierBuild.classpath(directory, "ee71b888")
                         : program + "/lib/*";
-        List<Host> hosts = List.of(Host.here(), Host.here(), Host.here());
+        List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
         try (ThreeNodes cluster =
                         new ThreeNodes(
                                 released,
@@ -84,7 +84,7 @@ class SeataUpgradeTest {
 
     private static void upgrade(ThreeNodes cluster, NodeProcess node) {
         assertThat(node.terminate()).isTrue();
-        node.startAgain(JavaProcess.sameClasspath());
+        node.restart(JavaProcess.sameClasspath());
         cluster.awaitVoters();
     }
 

@@ -49,7 +49,7 @@ class SharedTopicFaultsTest {
                     worker.settle();
                     worker.take();
                     worker.settle();
-                    node.startAgain();
+                    node.restart();
                 }
                 worker.finish(all);
             }

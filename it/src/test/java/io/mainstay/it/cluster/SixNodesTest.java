@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.Json;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
-import io.mainstay.testkit.Invitation;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterEach;
@@ -38,12 +38,12 @@ class SixNodesTest {
 
     @Test
     void spareNodesStayEmptyAndOnlyOneReplacesANode() throws Exception {
-        String seed = "127.0.0.1:" + HeldPorts.take();
+        String seed = "127.0.0.1:" + ReservedPorts.reserve();
         for (int number = 1; number <= 6; number++) {
             List<String> settings = new ArrayList<>(List.of("node.id=n" + number));
             if (number > 1) {
-                settings.add("peer.port=" + HeldPorts.take());
-                settings.addAll(List.of(Invitation.ask(nodes.getFirst(), seed)));
+                settings.add("peer.port=" + ReservedPorts.reserve());
+                settings.addAll(List.of(JoinSettings.request(nodes.getFirst(), seed)));
             }
             nodes.add(
                     NodeProcess.start(
@@ -53,8 +53,8 @@ class SixNodesTest {
         assertThat(nodesWithReplicas()).containsExactly("n1", "n2", "n3");
 
         String replace = nodes.getFirst().httpUrl() + "/api/v1/cluster/nodes/n2/replaced";
-        assertThat(Http.call("PUT", replace, "{}").status()).isEqualTo(200);
-        Conditions.await("the end of n2", LONG, () -> !nodes.get(1).process().alive());
+        assertThat(TestHttp.call("PUT", replace, "{}").status()).isEqualTo(200);
+        Conditions.await("the end of n2", LONG, () -> !nodes.get(1).process().isAlive());
         awaitHealthy();
 
         assertThat(nodesWithReplicas()).containsExactly("n1", "n3", "n4");
@@ -75,6 +75,6 @@ class SixNodesTest {
     }
 
     private Object cluster() throws Exception {
-        return Json.parse(Http.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body());
+        return Json.parse(TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body());
     }
 }

@@ -1,9 +1,9 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.Host;
+import io.mainstay.testkit.network.TestHost;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,7 +42,7 @@ final class SmallDisk {
     }
 
     /// Returns a host whose node has its data directory on this disk.
-    Host host() throws IOException {
+    TestHost host() throws IOException {
         Path data = Files.createDirectories(home.resolve("data"));
         Path java = home.resolve("java-with-small-disk");
         Files.writeString(
@@ -53,7 +53,7 @@ final class SmallDisk {
                 """
                         .formatted(UNSHARE, data, JavaProcess.sameJava()));
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
-        return new Host(java, List.of(), "127.0.0.1", "127.0.0.1:" + HeldPorts.take());
+        return new TestHost(java, List.of(), "127.0.0.1", "127.0.0.1:" + ReservedPorts.reserve());
     }
 
     /// Brings the free space below the watermark.

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.Program;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,7 @@ class SpareNodeTest {
                 assertThat(ask(one, "cluster", "replace", "two", "--dry-run").out())
                         .contains("four takes its place");
                 ask(one, "cluster", "replace", "two", "--yes");
-                Conditions.await("the end of its process", LONG, () -> !two.process().alive());
+                Conditions.await("the end of its process", LONG, () -> !two.process().isAlive());
                 assertThat(four.process().log()).contains("this one starts anew");
                 cluster.awaitVoters();
                 cluster.awaitHealth();
@@ -85,7 +85,7 @@ class SpareNodeTest {
             }
             // A start does not bring them back.
             assertThat(one.terminate()).isTrue();
-            one.startAgain();
+            one.restart();
             awaitMoved(two);
         }
     }
@@ -118,11 +118,11 @@ class SpareNodeTest {
                 awaitMoving(two, "Itisaway:theymoveonwhenitisback.");
                 assertThat(ask(two, "cluster", "status").out())
                         .contains("mainstay cluster move-copies one --undo");
-                four.startAgain();
+                four.restart();
                 awaitHalfWay(two);
                 one.kill();
                 awaitMoving(two, "\"name\":\"one\",\"state\":\"away\"");
-                one.startAgain();
+                one.restart();
                 awaitMoved(two);
                 queue.end();
                 assertThat(queue.noticed).isEmpty();
@@ -143,7 +143,7 @@ class SpareNodeTest {
                 LONG,
                 () ->
                         sought.matcher(
-                                        Http.get(asked.httpUrl() + "/api/v1/cluster")
+                                        TestHttp.get(asked.httpUrl() + "/api/v1/cluster")
                                                 .body()
                                                 .replaceAll("\\s", ""))
                                 .find());
@@ -155,7 +155,7 @@ class SpareNodeTest {
                 "copies that are elsewhere",
                 LONG,
                 () -> {
-                    String places = Http.get(asked.httpUrl() + "/api/v1/cluster/copies").body();
+                    String places = TestHttp.get(asked.httpUrl() + "/api/v1/cluster/copies").body();
                     return places.replaceAll("\\s", "").contains("\"objection\":\"\"")
                             && MOVED.matcher(places).find();
                 });

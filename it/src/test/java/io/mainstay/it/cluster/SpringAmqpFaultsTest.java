@@ -71,7 +71,7 @@ class SpringAmqpFaultsTest {
                     leader.kill();
                     assertThat(confirmed(order)).as("in the middle").isLessThan(COUNT);
                     order.awaitEnd();
-                    leader.startAgain();
+                    leader.restart();
                 }
                 cluster.awaitHealth();
                 for (int i = 1; i <= COUNT; i++) {

@@ -2,7 +2,7 @@ package io.mainstay.it.cluster;
 
 import io.mainstay.it.Examples;
 import io.mainstay.testkit.JavaProcess;
-import io.mainstay.testkit.StockService;
+import io.mainstay.testkit.DemoServiceProcess;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,9 +12,9 @@ import java.util.List;
 /// A whole Spring Boot application that knows all nodes, and what it saw of the others.
 final class SpringApplication implements Resident {
 
-    private final StockService service;
+    private final DemoServiceProcess service;
 
-    private SpringApplication(StockService service) {
+    private SpringApplication(DemoServiceProcess service) {
         this.service = service;
     }
 
@@ -23,7 +23,7 @@ final class SpringApplication implements Resident {
     /// @param urls of Eureka at all nodes, with commas
     static SpringApplication stock(Path logs, String urls, int leaseSeconds) {
         return new SpringApplication(
-                StockService.launch(
+                DemoServiceProcess.launch(
                         JavaProcess.sameJava(),
                         Examples.demoService(),
                         logs,
@@ -43,7 +43,7 @@ final class SpringApplication implements Resident {
     /// @param addresses of the streaming protocol at all nodes, with commas
     static SpringApplication starter(Path logs, String addresses) {
         return new SpringApplication(
-                StockService.launchStreaming(
+                DemoServiceProcess.launchStreaming(
                         JavaProcess.sameJava(),
                         Examples.demoServiceStreaming(),
                         logs,
@@ -64,7 +64,7 @@ final class SpringApplication implements Resident {
     public List<String> complaints() {
         List<String> all = new ArrayList<>();
         try {
-            for (StockService.Sighting sighting : service.sightings()) {
+            for (DemoServiceProcess.DiscoveryEvent sighting : service.discoveryEvents()) {
                 if (!sighting.present()) {
                     all.add(id() + " saw " + sighting.id() + " go at " + sighting.atMs());
                 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.Network;
+import io.mainstay.testkit.network.TestNetwork;
 import io.mainstay.testkit.network.ProxiedNetwork;
 
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +45,7 @@ class StarvedFailoverTest {
 
     @Test
     void confirmsResumeAfterAKillAndAPartition() throws Exception {
-        try (Network network = new ProxiedNetwork(3, folder);
+        try (TestNetwork network = new ProxiedNetwork(3, folder);
                 ThreeNodes cluster = new ThreeNodes(folder, network.hosts())) {
             List<NodeProcess> nodes = cluster.nodes();
             NodeProcess victim = nodes.getFirst();
@@ -61,7 +61,7 @@ class StarvedFailoverTest {
                 awaitLeading(cluster, victim);
                 victim.kill();
                 awaitRecovery("kill");
-                victim.startAgain();
+                victim.restart();
 
                 awaitLeading(cluster, victim);
                 for (int other = 1; other < nodes.size(); other++) {

@@ -1,11 +1,11 @@
 package io.mainstay.it.cluster;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
-import io.mainstay.testkit.Invitation;
+import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.Host;
+import io.mainstay.testkit.network.TestHost;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,16 +42,16 @@ public final class ThreeNodes implements AutoCloseable {
     ///
     /// @param settings of each node, `key=value`
     public ThreeNodes(Path home, String... settings) throws Exception {
-        this(home, List.of(Host.here(), Host.here(), Host.here()), settings);
+        this(home, List.of(TestHost.local(), TestHost.local(), TestHost.local()), settings);
     }
 
     /// As the other, each node on a host of its own.
-    ThreeNodes(Path home, List<Host> hosts, String... settings) throws Exception {
+    ThreeNodes(Path home, List<TestHost> hosts, String... settings) throws Exception {
         this(JavaProcess.sameClasspath(), home, hosts, settings);
     }
 
     /// @param classpath of the program that they run
-    ThreeNodes(String classpath, Path home, List<Host> hosts, String... settings) throws Exception {
+    ThreeNodes(String classpath, Path home, List<TestHost> hosts, String... settings) throws Exception {
         this.classpath = classpath;
         this.home = home;
         this.settings = settings;
@@ -64,22 +64,22 @@ public final class ThreeNodes implements AutoCloseable {
 
     /// Starts one more node in the folder of that name.
     NodeProcess join(String name, String... more) throws IOException, InterruptedException {
-        return join(name, Host.here(), more);
+        return join(name, TestHost.local(), more);
     }
 
-    private NodeProcess join(String name, Host host, String... more)
+    private NodeProcess join(String name, TestHost host, String... more)
             throws IOException, InterruptedException {
-        return start(name, host, with(more, Invitation.ask(nodes.getFirst(), address)));
+        return start(name, host, with(more, JoinSettings.request(nodes.getFirst(), address)));
     }
 
     /// Of a node that runs another program; ours gets it by itself.
     private static List<String> quickly(List<String> flags) {
         List<String> all = new ArrayList<>(flags);
-        all.add(NodeProcess.COMPILE_QUICKLY);
+        all.add(NodeProcess.C1_ONLY_FLAG);
         return all;
     }
 
-    private NodeProcess start(String name, Host host, String... more) {
+    private NodeProcess start(String name, TestHost host, String... more) {
         String[] all =
                 with(
                         with(settings, more),
@@ -110,7 +110,7 @@ public final class ThreeNodes implements AutoCloseable {
                 "the end of " + name,
                 LONG,
                 () ->
-                        !Http.get(nodes.getFirst().httpUrl() + "/api/v1/cluster")
+                        !TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster")
                                 .body()
                                 .replaceAll("\\s", "")
                                 .contains("\"name\":\"" + name + "\""));
@@ -122,7 +122,7 @@ public final class ThreeNodes implements AutoCloseable {
 
     private boolean allVote() throws Exception {
         Matcher groups =
-                VOTERS.matcher(Http.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body());
+                VOTERS.matcher(TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body());
         int three = 0;
         while (groups.find()) {
             three += groups.group(1).split(",").length == 3 ? 1 : 0;
@@ -134,7 +134,7 @@ public final class ThreeNodes implements AutoCloseable {
     /// The node that leads a durable queue.
     NodeProcess leader(String queue) {
         String name =
-                Conditions.value(
+                Conditions.awaitValue(
                         "who leads " + queue,
                         LONG,
                         () ->
@@ -161,7 +161,7 @@ public final class ThreeNodes implements AutoCloseable {
     private Optional<String> known(String path) throws InterruptedException {
         for (NodeProcess node : nodes) {
             try {
-                Http.Answer answer = Http.get(node.httpUrl() + path);
+                TestHttp.Response answer = TestHttp.get(node.httpUrl() + path);
                 if (answer.status() == 200) {
                     return Optional.of(answer.body());
                 }

@@ -34,7 +34,7 @@ class TransactionFailoverTest {
             NodeProcess first = cluster.nodes().getFirst();
             first.kill();
             workloads.forEach(Workload::awaitProgress);
-            first.startAgain();
+            first.restart();
             cluster.awaitHealth();
 
             for (Workload workload : workloads) {

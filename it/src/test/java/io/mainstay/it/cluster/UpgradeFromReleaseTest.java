@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.Program;
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.Host;
+import io.mainstay.testkit.network.TestHost;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -38,7 +38,7 @@ class UpgradeFromReleaseTest {
                         ? EarlierBuild.classpath(directory, RELEASE_0_2_0)
                         : program + "/lib/*";
         String present = JavaProcess.sameClasspath();
-        List<Host> hosts = List.of(Host.here(), Host.here(), Host.here());
+        List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
         try (ThreeNodes cluster =
                 new ThreeNodes(released, directory, hosts, "cluster.replicas=true")) {
             List<NodeProcess> nodes = cluster.nodes();
@@ -64,7 +64,7 @@ class UpgradeFromReleaseTest {
                 }
                 Program.Ended finalized = finalizeAt(nodes.getFirst());
                 assertThat(finalized.exitCode()).as(finalized.toString()).isZero();
-                assertThat(Http.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body())
+                assertThat(TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body())
                         .containsPattern("\"format\"\\s*:\\s*" + FormatLevel.NEWEST);
                 workloads.forEach(Workload::awaitProgress);
                 // This node replays entries of both format levels.
@@ -80,7 +80,7 @@ class UpgradeFromReleaseTest {
                 assertThat(queue.noticed).isEmpty();
             }
             nodes.getLast().terminate();
-            assertThatThrownBy(() -> nodes.getLast().startAgain(released))
+            assertThatThrownBy(() -> nodes.getLast().restart(released))
                     .hasMessageFindingMatch("later release|start the release that wrote it");
         }
     }

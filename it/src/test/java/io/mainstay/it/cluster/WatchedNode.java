@@ -1,6 +1,6 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class WatchedNode implements AutoCloseable {
 
     /// @throws IOException if the node does not answer with the whole registry
     static Set<String> shown(NodeProcess node) throws IOException, InterruptedException {
-        Http.Answer answer = Http.get(node.eurekaUrl() + "apps/");
+        TestHttp.Response answer = TestHttp.get(node.eurekaUrl() + "apps/");
         if (answer.status() != 200) {
             throw new IOException("status " + answer.status() + " for a full fetch");
         }

@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestCertificate;
 
@@ -119,10 +119,10 @@ class ClientCertificatesTest {
 
     @Test
     void theOneOfTheClientIsToldAndTheOneOfTheRouteIsShown() throws Exception {
-        TestCertificate ann = TestCertificate.make(folder.resolve("ann"), "EC", "CN=ann,O=Shop");
-        TestCertificate port = TestCertificate.make(folder.resolve("port"), "EC", "CN=port");
-        TestCertificate shop = TestCertificate.make(folder.resolve("shop"), "EC", "CN=shop");
-        TestCertificate service = TestCertificate.make(folder.resolve("service"), "EC", "CN=s");
+        TestCertificate ann = TestCertificate.create(folder.resolve("ann"), "EC", "CN=ann,O=Shop");
+        TestCertificate port = TestCertificate.create(folder.resolve("port"), "EC", "CN=port");
+        TestCertificate shop = TestCertificate.create(folder.resolve("shop"), "EC", "CN=shop");
+        TestCertificate service = TestCertificate.create(folder.resolve("service"), "EC", "CN=s");
         Path shown = Files.createDirectories(folder.resolve("shown"));
         Files.copy(shop.certificate(), shown.resolve("shop.crt"));
         Files.copy(shop.key(), shown.resolve("shop.key"));
@@ -130,7 +130,7 @@ class ClientCertificatesTest {
         Path routes = folder.resolve("routes.yml");
         Files.writeString(
                 routes, ROUTES.formatted("https://localhost:" + orders.getAddress().getPort()));
-        int listens = HeldPorts.take();
+        int listens = ReservedPorts.reserve();
         try (NodeProcess node =
                 NodeProcess.start(
                         folder.resolve("node"),
@@ -150,7 +150,7 @@ class ClientCertificatesTest {
             assertThat(get(tls(null, port), url + "/bare").statusCode())
                     .as("the service wants a certificate, and this route has none")
                     .isEqualTo(502);
-            assertThat(node.process().alive()).isTrue();
+            assertThat(node.process().isAlive()).isTrue();
         } finally {
             orders.stop(0);
         }

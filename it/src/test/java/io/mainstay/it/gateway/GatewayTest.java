@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -72,8 +72,8 @@ class GatewayTest {
 
     private static void register(NodeProcess node, String id, int port, String zone)
             throws Exception {
-        Http.Answer answer =
-                Http.call(
+        TestHttp.Response answer =
+                TestHttp.call(
                         "PUT",
                         node.httpUrl() + "/api/v1/registry/instances/ORDERS/" + id,
                         "{\"host\":\"localhost\",\"ip\":\"127.0.0.1\",\"port\":%d,\"zone\":\"%s\"}"
@@ -81,7 +81,7 @@ class GatewayTest {
         assertThat(answer.status()).as(answer.body()).isLessThan(300);
     }
 
-    private static Http.Answer post(String url, String body) throws Exception {
+    private static TestHttp.Response post(String url, String body) throws Exception {
         try (HttpClient client = HttpClient.newHttpClient()) {
             var answer =
                     client.send(
@@ -89,50 +89,50 @@ class GatewayTest {
                                     .POST(HttpRequest.BodyPublishers.ofString(body))
                                     .build(),
                             BodyHandlers.ofString());
-            return new Http.Answer(answer.statusCode(), "", answer.body());
+            return new TestHttp.Response(answer.statusCode(), "", answer.body());
         }
     }
 
     @Test
     void aStockRouteFileLeadsToRegisteredInstancesAlsoAfterAKill() throws Exception {
-        int port = HeldPorts.take();
+        int port = ReservedPorts.reserve();
         String url = "http://127.0.0.1:" + port + "/api/orders/42?x=1";
         HttpServer one = service("one");
         HttpServer two = service("two");
         HttpServer far = service("far");
         try (NodeProcess node =
                 NodeProcess.start(folder, "gateway.port=" + port, "gateway.zone=near")) {
-            assertThat(Conditions.value("no port without routes", SOON, () -> refused(url)))
+            assertThat(Conditions.awaitValue("no port without routes", SOON, () -> refused(url)))
                     .isTrue();
 
             String imports = node.httpUrl() + "/api/v1/gateway/import?file=gw.yml";
             assertThat(post(imports, ROUTES.replace("StripPrefix=1", "StripPrefx=1")).body())
                     .contains("gw.yml:9: route 'orders': there is no filter 'StripPrefx'");
             assertThat(post(imports + "&set=NAME=shop", ROUTES).status()).isEqualTo(200);
-            assertThat(Http.get(url).status()).isEqualTo(503);
+            assertThat(TestHttp.get(url).status()).isEqualTo(503);
 
             register(node, "one", one.getAddress().getPort());
             register(node, "two", two.getAddress().getPort());
             register(node, "far", far.getAddress().getPort(), "far");
-            assertThat(Http.get(url).body() + Http.get(url).body())
+            assertThat(TestHttp.get(url).body() + TestHttp.get(url).body())
                     .contains("one /orders/42?x=1", "two /orders/42?x=1");
 
             isTakenBack(node, url);
-            assertThat(Http.get(node.httpUrl() + "/metrics").body())
+            assertThat(TestHttp.get(node.httpUrl() + "/metrics").body())
                     .contains("mainstay_gateway_requests_total{status=\"2xx\"}");
 
             node.kill();
-            node.startAgain();
-            assertThat(Http.get(url).body()).endsWith("/orders/42?x=1");
-            assertThat(Http.get(node.httpUrl() + "/api/v1/gateway/routes/orders").body())
+            node.restart();
+            assertThat(TestHttp.get(url).body()).endsWith("/orders/42?x=1");
+            assertThat(TestHttp.get(node.httpUrl() + "/api/v1/gateway/routes/orders").body())
                     .contains("AddResponseHeader=X-Gateway,shop");
 
             one.stop(0);
             for (int i = 0; i < 10; i++) {
-                assertThat(Http.get(url).body()).startsWith("two ");
+                assertThat(TestHttp.get(url).body()).startsWith("two ");
             }
             two.stop(0);
-            assertThat(Http.get(url).body()).startsWith("far ");
+            assertThat(TestHttp.get(url).body()).startsWith("far ");
             isConnectedAhead(node);
             addsSettingsAndExplainsLocatedRoutes(node);
         } finally {
@@ -151,7 +151,7 @@ class GatewayTest {
         assertThat(post(add, locator.formatted("lower-case-service-id: true")).status())
                 .isEqualTo(200);
         String explain = node.httpUrl() + "/api/v1/gateway/explain";
-        assertThat(Http.call("POST", explain, "{\"url\":\"http://shop/orders/7\"}").body())
+        assertThat(TestHttp.call("POST", explain, "{\"url\":\"http://shop/orders/7\"}").body())
                 .contains("lb://orders/7");
     }
 
@@ -159,22 +159,22 @@ class GatewayTest {
     private static void isTakenBack(NodeProcess node, String url) throws Exception {
         String versions = node.httpUrl() + "/api/v1/gateway/versions";
         Matcher before =
-                Pattern.compile("\"revision\"\\s*:\\s*(\\d+)").matcher(Http.get(versions).body());
+                Pattern.compile("\"revision\"\\s*:\\s*(\\d+)").matcher(TestHttp.get(versions).body());
         assertThat(before.find()).isTrue();
         String routes = node.httpUrl() + "/api/v1/gateway/routes";
-        assertThat(Http.call("DELETE", routes + "/orders", "").status()).isEqualTo(200);
-        assertThat(Http.get(url).status()).isEqualTo(404);
-        assertThat(Http.get(versions).body()).contains("removal of route orders");
-        assertThat(Http.call("POST", versions + "/" + before.group(1), "").status()).isEqualTo(200);
-        assertThat(Http.get(url).status()).isEqualTo(200);
+        assertThat(TestHttp.call("DELETE", routes + "/orders", "").status()).isEqualTo(200);
+        assertThat(TestHttp.get(url).status()).isEqualTo(404);
+        assertThat(TestHttp.get(versions).body()).contains("removal of route orders");
+        assertThat(TestHttp.call("POST", versions + "/" + before.group(1), "").status()).isEqualTo(200);
+        assertThat(TestHttp.get(url).status()).isEqualTo(200);
     }
 
     /// A service sees a connection before anybody asks for it.
     private static void isConnectedAhead(NodeProcess node) throws Exception {
         try (ServerSocket quiet = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             quiet.setSoTimeout((int) SOON.toMillis());
-            Http.Answer made =
-                    Http.call(
+            TestHttp.Response made =
+                    TestHttp.call(
                             "PUT",
                             node.httpUrl() + "/api/v1/gateway/routes/quiet",
                             "{\"uri\":\"http://127.0.0.1:%d\",\"predicates\":[\"Path=/quiet\"],\"metadata\":{\"connect-ahead\":\"true\"}}"
@@ -188,7 +188,7 @@ class GatewayTest {
 
     private static Boolean refused(String url) throws Exception {
         try {
-            Http.get(url);
+            TestHttp.get(url);
             return false;
         } catch (ConnectException nobody) {
             return true;
@@ -197,7 +197,7 @@ class GatewayTest {
 
     @Test
     void theFileOfTheConfigurationIsReadAgainWhenItChanges() throws Exception {
-        int port = HeldPorts.take();
+        int port = ReservedPorts.reserve();
         Path file = folder.resolve("routes.yml");
         HttpServer service = service("one");
         String target = "http://127.0.0.1:" + service.getAddress().getPort();
@@ -206,7 +206,7 @@ class GatewayTest {
                 NodeProcess.start(
                         folder.resolve("node"), "gateway.port=" + port, "gateway.config=" + file)) {
             String url = "http://127.0.0.1:" + port;
-            assertThat(Http.get(url + "/api/orders/1").body()).isEqualTo("one /orders/1");
+            assertThat(TestHttp.get(url + "/api/orders/1").body()).isEqualTo("one /orders/1");
             Files.writeString(file, "spring.cloud.gateway.routes: [{id: a, uri: nowhere}]");
             Files.writeString(
                     file,
@@ -214,9 +214,9 @@ class GatewayTest {
             Conditions.await(
                     "the changed file",
                     SOON,
-                    () -> Http.get(url + "/api/items/1").body().equals("one /items/1"));
-            assertThat(Http.get(url + "/api/orders/1").status()).isEqualTo(404);
-            assertThat(node.process().alive()).isTrue();
+                    () -> TestHttp.get(url + "/api/items/1").body().equals("one /items/1"));
+            assertThat(TestHttp.get(url + "/api/orders/1").status()).isEqualTo(404);
+            assertThat(node.process().isAlive()).isTrue();
 
             Files.writeString(folder.resolve("routes-live.yml"), "a: b");
             Files.writeString(file, "spring.profiles.active: live\n" + ROUTES);
@@ -224,7 +224,7 @@ class GatewayTest {
                     "the rejection of a file whose profile has a file, too",
                     SOON,
                     () -> node.process().log().contains("routes-live.yml"));
-            assertThat(Http.get(url + "/api/items/1").status()).isEqualTo(200);
+            assertThat(TestHttp.get(url + "/api/items/1").status()).isEqualTo(200);
         } finally {
             service.stop(0);
         }

@@ -3,7 +3,7 @@ package io.mainstay.it.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestCertificate;
 
@@ -91,11 +91,11 @@ class GatewayTlsTest {
     void eachNameHasItsCertificateAndANewOneIsTakenWhileTheNodeRuns() throws Exception {
         Path certificates = Files.createDirectories(folder.resolve("certificates"));
         TestCertificate shop =
-                TestCertificate.make(folder.resolve("1"), "EC", "CN=shop", "shop.example");
+                TestCertificate.create(folder.resolve("1"), "EC", "CN=shop", "shop.example");
         TestCertificate all =
-                TestCertificate.make(folder.resolve("2"), "RSA", "CN=all", "*.bank.example");
+                TestCertificate.create(folder.resolve("2"), "RSA", "CN=all", "*.bank.example");
         TestCertificate next =
-                TestCertificate.make(folder.resolve("3"), "EC", "CN=next", "shop.example");
+                TestCertificate.create(folder.resolve("3"), "EC", "CN=next", "shop.example");
         Files.copy(all.certificate(), certificates.resolve("a.crt"));
         Files.copy(all.key(), certificates.resolve("a.key"));
         Path own = Files.createDirectories(certificates.resolve("shop.example"));
@@ -105,7 +105,7 @@ class GatewayTlsTest {
         Files.writeString(
                 routes,
                 "spring.cloud.gateway.routes: [{id: a, uri: 'no://op', filters: [Respond=200]}]");
-        int port = HeldPorts.take();
+        int port = ReservedPorts.reserve();
         try (NodeProcess node =
                 NodeProcess.start(
                         folder.resolve("node"),
@@ -127,7 +127,7 @@ class GatewayTlsTest {
                         () -> subject(port, "shop.example").equals("CN=next"));
                 assertThat(get(open)).isEqualTo("HTTP/1.1 200");
             }
-            assertThat(node.process().alive()).isTrue();
+            assertThat(node.process().isAlive()).isTrue();
         }
     }
 

@@ -170,7 +170,7 @@ class FromKafkaGuideTest {
                         List.of(
                                 "-Xmx512m",
                                 "-XX:+UseSerialGC",
-                                NodeProcess.COMPILE_QUICKLY,
+                                NodeProcess.C1_ONLY_FLAG,
                                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"),
                         Examples.kafkaConnect().resolve("lib") + "/*",
                         "org.apache.kafka.connect.mirror.MirrorMaker",
@@ -178,7 +178,7 @@ class FromKafkaGuideTest {
                         folder.resolve("mirror-maker.log")));
     }
 
-    private static void await(JavaProcess mirror, String what, Conditions.Holds condition) {
+    private static void await(JavaProcess mirror, String what, Conditions.Condition condition) {
         try {
             Conditions.await(what, LONG, condition);
         } catch (AssertionError e) {

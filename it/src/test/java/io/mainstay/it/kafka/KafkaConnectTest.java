@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.Examples;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -39,7 +39,7 @@ class KafkaConnectTest {
         Path in = folder.resolve("in.txt");
         Path out = folder.resolve("out.txt");
         Files.write(in, lines(0));
-        int port = HeldPorts.take();
+        int port = ReservedPorts.reserve();
         try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
                 HttpClient http = HttpClient.newHttpClient();
                 JavaProcess worker = worker(node, port)) {
@@ -48,7 +48,7 @@ class KafkaConnectTest {
             awaitSame(in, out, worker);
 
             node.kill();
-            node.startAgain();
+            node.restart();
             Files.write(in, lines(LINES), StandardOpenOption.APPEND);
             awaitSame(in, out, worker);
         }

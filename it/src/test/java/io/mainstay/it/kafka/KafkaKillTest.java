@@ -49,7 +49,7 @@ class KafkaKillTest {
                 Conditions.await(
                         "records in round " + round, SOON, () -> acknowledged.size() >= enough);
                 node.kill();
-                node.startAgain();
+                node.restart();
             }
             int enough = acknowledged.size() + 100;
             Conditions.await("records at the end", SOON, () -> acknowledged.size() >= enough);

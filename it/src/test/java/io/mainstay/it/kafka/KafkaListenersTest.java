@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mainstay.it.cluster.ThreeNodes;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.FaultProxy;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestCertificate;
 
@@ -61,9 +61,9 @@ class KafkaListenersTest {
     @Test
     void eachListenerHasItsOwnAddressAndSecurity() throws Exception {
         TestCertificate certificate =
-                TestCertificate.make(folder.resolve("tls"), "EC", "CN=node", "localhost");
-        int inside = HeldPorts.take();
-        int outside = HeldPorts.take();
+                TestCertificate.create(folder.resolve("tls"), "EC", "CN=node", "localhost");
+        int inside = ReservedPorts.reserve();
+        int outside = ReservedPorts.reserve();
         try (FaultProxy mappedInside = FaultProxy.open(inside);
                 FaultProxy mappedOutside = FaultProxy.open(outside);
                 NodeProcess node =

@@ -2,7 +2,7 @@ package io.mainstay.it.kafka;
 
 import io.mainstay.it.Examples;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -56,16 +56,16 @@ public final class KafkaProcess implements AutoCloseable {
     /// @param home receives the data, `server.properties` and `kafka.log`
     /// @param settings `key=value` lines that add to or override the broker's settings
     public static KafkaProcess start(Path home, String... settings) throws IOException {
-        int port = HeldPorts.take();
+        int port = ReservedPorts.reserve();
         Path file = Files.createDirectories(home).resolve("server.properties");
         Files.writeString(
                 file,
                 SETTINGS.formatted(
-                        port, HeldPorts.take(), home.resolve("data"), String.join("\n", settings)));
+                        port, ReservedPorts.reserve(), home.resolve("data"), String.join("\n", settings)));
         List<String> format =
                 List.of("format", "-t", "bWFpbnN0YXktdGVzdHMxMg", "-c", file.toString());
         try (JavaProcess tool = run(home, "kafka.tools.StorageTool", format)) {
-            Conditions.await("Kafka's storage is formatted", START_TIMEOUT, () -> !tool.alive());
+            Conditions.await("Kafka's storage is formatted", START_TIMEOUT, () -> !tool.isAlive());
             if (tool.exitCode() != 0) {
                 throw new IOException("Formatting Kafka's storage failed: " + tool.log());
             }
@@ -75,11 +75,11 @@ public final class KafkaProcess implements AutoCloseable {
             Conditions.await(
                     "Kafka has started",
                     START_TIMEOUT,
-                    () -> !broker.alive() || broker.log().contains("Kafka Server started"));
+                    () -> !broker.isAlive() || broker.log().contains("Kafka Server started"));
         } catch (AssertionError timeout) {
             broker.kill();
         }
-        if (!broker.alive()) {
+        if (!broker.isAlive()) {
             throw new IOException("Kafka did not start: " + broker.log());
         }
         return new KafkaProcess(broker, port);
@@ -93,7 +93,7 @@ public final class KafkaProcess implements AutoCloseable {
                         List.of(
                                 "-Xmx512m",
                                 "-XX:+UseSerialGC",
-                                NodeProcess.COMPILE_QUICKLY,
+                                NodeProcess.C1_ONLY_FLAG,
                                 "-Djava.net.preferIPv4Stack=true",
                                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                                 "-Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info"),

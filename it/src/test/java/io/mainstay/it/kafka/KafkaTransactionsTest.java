@@ -219,7 +219,7 @@ class KafkaTransactionsTest {
         Thread copier = Thread.ofPlatform().start(() -> copyUntil(ending));
         Conditions.await("some copies", SOON, () -> committed("out").size() > 30);
         node.kill();
-        node.startAgain();
+        node.restart();
         Conditions.await("all copies", SOON, () -> committed("out").size() >= records);
         ending.set(true);
         copier.join();

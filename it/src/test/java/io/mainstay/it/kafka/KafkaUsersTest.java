@@ -3,7 +3,7 @@ package io.mainstay.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestCertificate;
 
@@ -61,7 +61,7 @@ class KafkaUsersTest {
                 Base64.getEncoder()
                         .encodeToString("root:a long secret".getBytes(StandardCharsets.UTF_8));
         int status =
-                Http.call(
+                TestHttp.call(
                                 "PUT",
                                 node.httpUrl() + "/api/v1/users/" + user,
                                 "{\"role\":\"%s\",\"password\":\"a long secret\",\"namespaces\":[%s]}"
@@ -157,7 +157,7 @@ class KafkaUsersTest {
 
     @Test
     void theSameIsSpokenOverTls() throws Exception {
-        TestCertificate certificate = TestCertificate.make(folder.resolve("tls"), "RSA");
+        TestCertificate certificate = TestCertificate.create(folder.resolve("tls"), "RSA");
         try (NodeProcess node =
                 NodeProcess.start(
                         folder.resolve("node"),

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.cluster.ThreeNodes;
 import io.mainstay.server.Main;
-import io.mainstay.server.node.Node;
+import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -114,7 +114,7 @@ class LargeRecordsTest {
                     .hasCauseInstanceOf(RecordTooLargeException.class);
         }
         node.kill();
-        node.startAgain();
+        node.restart();
 
         assertThat(readAll(node, "largest")).isEqualTo(sent);
         try (KafkaConsumer<String, byte[]> consumer = consumer(node)) {
@@ -126,7 +126,7 @@ class LargeRecordsTest {
                     .isEqualTo(1);
         }
         String records = "/api/v1/messaging/topics/largest/partitions/0/records?from=0&key=b";
-        assertThat(Http.get(node.httpUrl() + records).body()).contains("\"offset\":1,");
+        assertThat(TestHttp.get(node.httpUrl() + records).body()).contains("\"offset\":1,");
     }
 
     @Test
@@ -219,7 +219,7 @@ class LargeRecordsTest {
     }
 
     private static int run(String... arguments) {
-        return Main.commandLine(Node::start).execute(arguments);
+        return Main.commandLine(ServerNode::start).execute(arguments);
     }
 
     /// Together they are larger than the node's heap. With `retries=0` a rejection would show.
@@ -259,7 +259,7 @@ class LargeRecordsTest {
                     }
                 }
                 assertThat(readAll(up, "replicated")).isEqualTo(sent);
-                nodes.get(down).startAgain();
+                nodes.get(down).restart();
                 cluster.awaitHealth();
             }
             for (NodeProcess each : nodes) {
@@ -268,7 +268,7 @@ class LargeRecordsTest {
                 Conditions.await(
                         "all records in the replica",
                         LONG,
-                        () -> Http.get(each.httpUrl() + first).body().contains("\"next\":8"));
+                        () -> TestHttp.get(each.httpUrl() + first).body().contains("\"next\":8"));
                 assertThat(each.process().log()).doesNotContain("OutOfMemory", "fenced");
             }
         }
@@ -333,7 +333,7 @@ class LargeRecordsTest {
     }
 
     private static ConsumerRecord<String, byte[]> poll(KafkaConsumer<String, byte[]> consumer) {
-        return Conditions.value(
+        return Conditions.awaitValue(
                 "a record",
                 LONG,
                 () -> {

@@ -1,10 +1,10 @@
 package io.mainstay.it.kafka;
 
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.house.House;
-import io.mainstay.server.node.Node;
+import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -41,27 +41,27 @@ class MinInSyncReplicasTest {
     @TempDir Path directory;
 
     private final List<String> peers =
-            IntStream.range(0, 3).mapToObj(_ -> "127.0.0.1:" + HeldPorts.take()).toList();
-    private final List<Node> nodes = new ArrayList<>();
+            IntStream.range(0, 3).mapToObj(_ -> "127.0.0.1:" + ReservedPorts.reserve()).toList();
+    private final List<ServerNode> nodes = new ArrayList<>();
 
     @AfterEach
     void close() {
-        nodes.forEach(Node::close);
+        nodes.forEach(ServerNode::close);
     }
 
-    private Node start(int number) throws Exception {
+    private ServerNode start(int number) throws Exception {
         Map<String, String> all = new HashMap<>();
         all.put("data.dir", directory.resolve("node" + number).toString());
         all.put("journal.segment-bytes", "16MiB");
         all.put("cluster.nodes", String.join(",", peers));
         all.put("cluster.secret", "only-these-three-nodes-know-it");
         all.put("cluster.address", peers.get(number));
-        House.MAINSTAY.heads().stream()
+        ServerModules.MAINSTAY.heads().stream()
                 .flatMap(head -> head.ports().stream())
                 .forEach(port -> all.put(port.id() + ".enabled", "false"));
         all.put("kafka.enabled", "true");
         all.put("kafka.port", "0");
-        return Node.start(ConfigLoader.load(null, all, Map.of()));
+        return ServerNode.start(ConfigLoader.load(null, all, Map.of()));
     }
 
     private Map<String, Object> client() {
@@ -98,9 +98,9 @@ class MinInSyncReplicasTest {
     @Test
     void writesWithAllAcksNeedThatManyReplicas() throws Exception {
         try (ExecutorService starts = Executors.newFixedThreadPool(3)) {
-            List<Callable<Node>> three =
-                    IntStream.range(0, 3).<Callable<Node>>mapToObj(i -> () -> start(i)).toList();
-            for (Future<Node> node : starts.invokeAll(three)) {
+            List<Callable<ServerNode>> three =
+                    IntStream.range(0, 3).<Callable<ServerNode>>mapToObj(i -> () -> start(i)).toList();
+            for (Future<ServerNode> node : starts.invokeAll(three)) {
                 nodes.add(node.get());
             }
         }

@@ -60,7 +60,7 @@ class ProduceWithoutAcksTest {
 
     @BeforeAll
     static void start() throws Exception {
-        certificate = TestCertificate.make(folder.resolve("tls"), "RSA");
+        certificate = TestCertificate.create(folder.resolve("tls"), "RSA");
         node =
                 NodeProcess.start(
                         folder.resolve("node"),

@@ -2,7 +2,7 @@ package io.mainstay.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -25,49 +25,49 @@ class TopicCommandsTest {
         try (NodeProcess node = NodeProcess.start(folder)) {
             String api = node.httpUrl() + "/api/v1/messaging/";
             String wish = "{\"partitions\":1,\"settings\":{\"retention.ms\":\"-1\"}}";
-            assertThat(Http.call("PUT", api + "topics/orders", wish).status()).isEqualTo(200);
-            assertThat(Http.call("PUT", api + "topics/or%20ders", wish).status()).isEqualTo(400);
+            assertThat(TestHttp.call("PUT", api + "topics/orders", wish).status()).isEqualTo(200);
+            assertThat(TestHttp.call("PUT", api + "topics/or%20ders", wish).status()).isEqualTo(400);
             try (KafkaProducer<String, String> producer = KafkaClientsTest.producer(node);
                     KafkaConsumer<String, String> consumer =
                             KafkaClientsTest.consumer(node, "group.id", "billing")) {
                 producer.send(new ProducerRecord<>("orders", "one")).get();
                 consumer.subscribe(List.of("orders"));
                 while (consumer.poll(Duration.ofMillis(200)).isEmpty()) {
-                    assertThat(node.process().alive()).isTrue();
+                    assertThat(node.process().isAlive()).isTrue();
                 }
                 consumer.commitSync();
                 producer.send(new ProducerRecord<>("orders", "two")).get();
 
-                assertThat(Http.get(api + "topics").body())
+                assertThat(TestHttp.get(api + "topics").body())
                         .contains("\"name\":\"orders\",\"partitions\":1,\"records\":2");
-                assertThat(Http.get(api + "topics/orders").body())
+                assertThat(TestHttp.get(api + "topics/orders").body())
                         .contains("\"changed\":{\"retention.ms\":\"-1\"}");
                 String records = api + "topics/orders/partitions/0/records?";
-                assertThat(Http.get(records + "from=earliest&count=1").body())
+                assertThat(TestHttp.get(records + "from=earliest&count=1").body())
                         .contains("\"offset\":0,", "\"payload\":\"one\"", "\"next\":1")
                         .doesNotContain("two");
-                assertThat(Http.get(records + "from=1").body())
+                assertThat(TestHttp.get(records + "from=1").body())
                         .contains("\"payload\":\"two\"", "\"next\":2")
                         .doesNotContain("one");
-                assertThat(Http.get(records + "from=2020-01-01T00:00:00Z").body())
+                assertThat(TestHttp.get(records + "from=2020-01-01T00:00:00Z").body())
                         .contains("one", "two");
-                assertThat(Http.get(records + "key=nobody").body()).contains("\"items\":[]");
-                assertThat(Http.get(records + "from=99").status()).isEqualTo(409);
-                assertThat(Http.get(records + "from=soon").status()).isEqualTo(400);
-                assertThat(Http.get(api + "groups").body()).contains("\"name\":\"billing\"");
-                assertThat(Http.get(api + "groups/billing").body())
+                assertThat(TestHttp.get(records + "key=nobody").body()).contains("\"items\":[]");
+                assertThat(TestHttp.get(records + "from=99").status()).isEqualTo(409);
+                assertThat(TestHttp.get(records + "from=soon").status()).isEqualTo(400);
+                assertThat(TestHttp.get(api + "groups").body()).contains("\"name\":\"billing\"");
+                assertThat(TestHttp.get(api + "groups/billing").body())
                         .contains("\"offset\":1,\"end\":2,\"lag\":1");
                 String billing = api + "groups/billing/topics/orders";
                 String back = "{\"to\":\"earliest\"}";
-                assertThat(Http.call("PUT", billing, back).status()).isEqualTo(409);
+                assertThat(TestHttp.call("PUT", billing, back).status()).isEqualTo(409);
                 consumer.close();
-                assertThat(Http.call("PUT", billing, back).body())
+                assertThat(TestHttp.call("PUT", billing, back).body())
                         .contains("{\"partition\":0,\"from\":1,\"to\":0}");
-                assertThat(Http.get(api + "groups/billing").body()).contains("\"lag\":2");
-                assertThat(Http.call("PUT", billing, "{\"to\":\"soon\"}").status()).isEqualTo(400);
+                assertThat(TestHttp.get(api + "groups/billing").body()).contains("\"lag\":2");
+                assertThat(TestHttp.call("PUT", billing, "{\"to\":\"soon\"}").status()).isEqualTo(400);
             }
-            assertThat(Http.call("DELETE", api + "topics/orders", "").status()).isEqualTo(200);
-            assertThat(Http.get(api + "topics/orders").status()).isEqualTo(404);
+            assertThat(TestHttp.call("DELETE", api + "topics/orders", "").status()).isEqualTo(200);
+            assertThat(TestHttp.get(api + "topics/orders").status()).isEqualTo(404);
         }
     }
 }

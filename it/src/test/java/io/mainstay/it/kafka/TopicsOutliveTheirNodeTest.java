@@ -7,10 +7,10 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.house.House;
-import io.mainstay.server.node.Node;
+import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -64,36 +64,36 @@ class TopicsOutliveTheirNodeTest {
     @TempDir Path directory;
 
     private final List<String> peers =
-            IntStream.range(0, 3).mapToObj(i -> "127.0.0.1:" + HeldPorts.take()).toList();
-    private final List<Node> nodes = new ArrayList<>();
+            IntStream.range(0, 3).mapToObj(i -> "127.0.0.1:" + ReservedPorts.reserve()).toList();
+    private final List<ServerNode> nodes = new ArrayList<>();
 
     @AfterEach
     void close() {
-        nodes.forEach(Node::close);
+        nodes.forEach(ServerNode::close);
     }
 
-    private Node start(int number) throws Exception {
+    private ServerNode start(int number) throws Exception {
         Map<String, String> all = new HashMap<>();
         all.put("data.dir", directory.resolve("" + number).toString());
         all.put("journal.segment-bytes", "16MiB");
         all.put("cluster.nodes", String.join(",", peers));
         all.put("cluster.secret", "only-these-three-nodes-know-it");
         all.put("cluster.address", peers.get(number));
-        House.MAINSTAY.heads().stream()
+        ServerModules.MAINSTAY.heads().stream()
                 .flatMap(head -> head.ports().stream())
                 .forEach(port -> all.put(port.id() + ".enabled", "false"));
         all.put("kafka.enabled", "true");
         all.put("kafka.port", "0");
         all.put("amqp.enabled", "true");
         all.put("amqp.port", "0");
-        return Node.start(ConfigLoader.load(null, all, Map.of()));
+        return ServerNode.start(ConfigLoader.load(null, all, Map.of()));
     }
 
     private void startThree() throws Exception {
         try (ExecutorService starts = Executors.newFixedThreadPool(3)) {
-            List<Callable<Node>> three =
-                    IntStream.range(0, 3).<Callable<Node>>mapToObj(i -> () -> start(i)).toList();
-            for (Future<Node> node : starts.invokeAll(three)) {
+            List<Callable<ServerNode>> three =
+                    IntStream.range(0, 3).<Callable<ServerNode>>mapToObj(i -> () -> start(i)).toList();
+            for (Future<ServerNode> node : starts.invokeAll(three)) {
                 nodes.add(node.get());
             }
         }
@@ -113,7 +113,7 @@ class TopicsOutliveTheirNodeTest {
         return settings;
     }
 
-    private static String address(Node node) {
+    private static String address(ServerNode node) {
         URI url = URI.create(node.addresses().get("kafka"));
         return url.getHost() + ":" + url.getPort();
     }
@@ -157,7 +157,7 @@ class TopicsOutliveTheirNodeTest {
                 .get();
         create(admin, "bounded", 2 * PARTITIONS);
         Map<Integer, Integer> byLeader =
-                Conditions.value(
+                Conditions.awaitValue(
                         "a leader on each node",
                         LONG,
                         () -> {
@@ -246,7 +246,7 @@ class TopicsOutliveTheirNodeTest {
                 .containsExactlyInAnyOrderElementsOf(IntStream.range(from, to).boxed().toList());
     }
 
-    private static Connection amqp(Node node) throws Exception {
+    private static Connection amqp(ServerNode node) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHandshakeTimeout((int) LONG.toMillis());
         URI url = URI.create(node.addresses().get("amqp"));
@@ -258,8 +258,8 @@ class TopicsOutliveTheirNodeTest {
     /// Each node leads some of the partitions and shows all of them as streams.
     private void writeAndReadAsStreams() throws Exception {
         for (int i = 0; i < nodes.size(); i++) {
-            Node here = nodes.get(i);
-            Node there = nodes.get((i + 1) % nodes.size());
+            ServerNode here = nodes.get(i);
+            ServerNode there = nodes.get((i + 1) % nodes.size());
             try (Connection writing = amqp(here);
                     Connection reading = amqp(there);
                     Channel writer = writing.createChannel();
@@ -346,7 +346,7 @@ class TopicsOutliveTheirNodeTest {
             idle.assignment().forEach(each -> assertThat(idle.position(each)).isZero());
 
             org.apache.kafka.common.Node leader = led(admin).getFirst().leader();
-            Node ended =
+            ServerNode ended =
                     nodes.stream()
                             .filter(node -> address(node).endsWith(":" + leader.port()))
                             .findFirst()

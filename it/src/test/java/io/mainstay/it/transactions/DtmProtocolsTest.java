@@ -11,7 +11,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterAll;
@@ -63,12 +63,12 @@ class DtmProtocolsTest {
     }
 
     private static String post(String call, String json) throws Exception {
-        return Http.call("POST", "http://127.0.0.1:%d/api/%s".formatted(node.dtmPort(), call), json)
+        return TestHttp.call("POST", "http://127.0.0.1:%d/api/%s".formatted(node.dtmPort(), call), json)
                 .body();
     }
 
     private static String get(String call) throws Exception {
-        return Http.call(
+        return TestHttp.call(
                         "GET",
                         "http://127.0.0.1:%d/api/dtmsvr/%s".formatted(node.dtmPort(), call),
                         "")

@@ -9,7 +9,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -37,11 +37,11 @@ class HalfMessagesTest {
                 """
                         .formatted(gid);
         String url = "http://127.0.0.1:" + node.dtmPort() + "/api/dtmsvr/prepare";
-        assertThat(Http.call("POST", url, draft).body()).contains("SUCCESS");
+        assertThat(TestHttp.call("POST", url, draft).body()).contains("SUCCESS");
     }
 
     private static GetResponse next(Channel channel, String queue) {
-        return Conditions.value("a message in " + queue, SOON, () -> channel.basicGet(queue, true));
+        return Conditions.awaitValue("a message in " + queue, SOON, () -> channel.basicGet(queue, true));
     }
 
     private static void answer(Channel channel, GetResponse question, String what)
@@ -151,7 +151,7 @@ class HalfMessagesTest {
                         "the end of all",
                         SOON,
                         () ->
-                                Http.get(node.httpUrl() + "/api/v1/transactions?state=open")
+                                TestHttp.get(node.httpUrl() + "/api/v1/transactions?state=open")
                                         .body()
                                         .equals("{\"items\":[]}"));
                 assertThat(channel.basicGet("notify", true)).isNull();

@@ -1,7 +1,7 @@
 package io.mainstay.it.transactions;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 
 import org.junit.jupiter.api.Assumptions;
 
@@ -36,7 +36,7 @@ final class MariaDb implements SeataShop.Database {
         for (Path each : List.of(folder.getParent(), folder, folder.resolve("data"))) {
             Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwxrwxrwx"));
         }
-        int port = HeldPorts.take();
+        int port = ReservedPorts.reserve();
         List<String> command = new ArrayList<>();
         if (System.getProperty("user.name").equals("root")) {
             // It refuses to run as root.

@@ -1,7 +1,7 @@
 package io.mainstay.it.transactions;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 
 import org.junit.jupiter.api.Assumptions;
 
@@ -59,7 +59,7 @@ final class PostgreSql implements SeataShop.Database {
         if (made != 0) {
             throw new IOException(Files.readString(folder.resolve("log")));
         }
-        int port = HeldPorts.take();
+        int port = ReservedPorts.reserve();
         Process server =
                 run(
                         folder,

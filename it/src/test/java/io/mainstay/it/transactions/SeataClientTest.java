@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.transactions.SeataFixture.Result;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterAll;
@@ -121,8 +121,8 @@ class SeataClientTest {
         String xid = seata.run("at/dirtyWrite?rollback").xid();
         String url = node.httpUrl() + "/api/v1/transactions/" + xid;
         Conditions.await(
-                "the dirty write", SOON, () -> Http.get(url).body().contains("dirty write"));
-        assertThat(Http.call("POST", url + "/stop", "{\"reason\":\"repaired\"}").body())
+                "the dirty write", SOON, () -> TestHttp.get(url).body().contains("dirty write"));
+        assertThat(TestHttp.call("POST", url + "/stop", "{\"reason\":\"repaired\"}").body())
                 .contains("\"stopped\":true");
         assertThat(seata.sql("select amount from stock where id = 1")).containsExactly("2");
     }
@@ -145,7 +145,7 @@ class SeataClientTest {
                 "the registration",
                 SOON,
                 () ->
-                        Http.get(node.eurekaUrl() + "apps/DEFAULT")
+                        TestHttp.get(node.eurekaUrl() + "apps/DEFAULT")
                                 .body()
                                 .contains("127.0.0.1:default:" + node.seataPort()));
     }

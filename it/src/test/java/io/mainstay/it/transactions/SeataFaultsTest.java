@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.it.cluster.ThreeNodes;
 import io.mainstay.it.transactions.SeataFixture.Result;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -92,7 +92,7 @@ class SeataFaultsTest {
             Conditions.await(
                     "the registration",
                     SOON,
-                    () -> Http.get(node.eurekaUrl() + "apps").body().contains("DEFAULT"));
+                    () -> TestHttp.get(node.eurekaUrl() + "apps").body().contains("DEFAULT"));
             seata.start(
                     "seata.registry.type=eureka",
                     "seata.registry.eureka.service-url=" + node.eurekaUrl(),

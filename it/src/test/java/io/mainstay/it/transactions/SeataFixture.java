@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.Examples;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -124,7 +124,7 @@ public final class SeataFixture implements AutoCloseable {
 
     /// Starts the application. Later scenarios run in this process.
     public JavaProcess start(String... settings) {
-        port = HeldPorts.take();
+        port = ReservedPorts.reserve();
         String url = isOlder ? database.url().replace("mariadb", "mysql") : database.url();
         List<String> arguments =
                 new ArrayList<>(
@@ -147,7 +147,7 @@ public final class SeataFixture implements AutoCloseable {
                                 List.of(
                                         "-Xmx384m",
                                         "-XX:+UseSerialGC",
-                                        NodeProcess.COMPILE_QUICKLY,
+                                        NodeProcess.C1_ONLY_FLAG,
                                         "--add-opens=java.base/java.lang=ALL-UNNAMED"),
                                 classpath,
                                 "fixture.Scenarios",
@@ -157,8 +157,8 @@ public final class SeataFixture implements AutoCloseable {
         Conditions.await(
                 "the application's start",
                 DEADLINE,
-                () -> !application.alive() || log().contains("ready for scenarios"));
-        assertThat(application.alive()).as(log()).isTrue();
+                () -> !application.isAlive() || log().contains("ready for scenarios"));
+        assertThat(application.isAlive()).as(log()).isTrue();
         return application;
     }
 
@@ -207,7 +207,7 @@ public final class SeataFixture implements AutoCloseable {
 
     public String sagaXid(String saga) {
         String query = "select xid from events where saga = '%s' order by id".formatted(saga);
-        return Conditions.value(
+        return Conditions.awaitValue(
                 "the first step of " + saga,
                 DEADLINE,
                 () -> sql(query).stream().findFirst().orElse(null));
@@ -216,12 +216,12 @@ public final class SeataFixture implements AutoCloseable {
     /// Adds the node's first user, after which it requires credentials. Returns a token.
     static String addUser(NodeProcess node) throws IOException, InterruptedException {
         String user = node.httpUrl() + "/api/v1/users/root";
-        Http.call("PUT", user, "{\"role\":\"ADMIN\",\"password\":\"correct horse\"}");
+        TestHttp.call("PUT", user, "{\"role\":\"ADMIN\",\"password\":\"correct horse\"}");
         String basic =
                 Base64.getEncoder()
                         .encodeToString("root:correct horse".getBytes(StandardCharsets.UTF_8));
         String made =
-                Http.call(
+                TestHttp.call(
                                 "PUT",
                                 user + "/tokens/seata",
                                 "",
@@ -236,11 +236,11 @@ public final class SeataFixture implements AutoCloseable {
 
     /// Waits until the admin API shows the transaction in that status, and returns its JSON.
     public static String awaitStatus(NodeProcess node, String xid, String status) {
-        return Conditions.value(
+        return Conditions.awaitValue(
                 xid + " " + status,
                 Duration.ofMinutes(1),
                 () -> {
-                    String shown = Http.get(node.httpUrl() + "/api/v1/transactions/" + xid).body();
+                    String shown = TestHttp.get(node.httpUrl() + "/api/v1/transactions/" + xid).body();
                     return shown.contains("\"status\":\"" + status + "\"") ? shown : null;
                 });
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.Examples;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -107,13 +107,13 @@ final class SeataShop implements AutoCloseable {
         await("the last order", application, () -> application.log().contains("that was all"));
     }
 
-    private static void await(String what, JavaProcess application, Conditions.Holds condition) {
+    private static void await(String what, JavaProcess application, Conditions.Condition condition) {
         Conditions.await(
                 what,
                 LONG,
                 () -> {
-                    assertThat(application.alive()).as(application.log()).isTrue();
-                    return condition.holds();
+                    assertThat(application.isAlive()).as(application.log()).isTrue();
+                    return condition.isMet();
                 });
     }
 
@@ -132,7 +132,7 @@ final class SeataShop implements AutoCloseable {
         await(
                 "the end of all transactions",
                 application,
-                () -> Http.get(open).body().equals("{\"items\":[]}"));
+                () -> TestHttp.get(open).body().equals("{\"items\":[]}"));
         assertThat(taken(application)).as(application.log()).hasSizeGreaterThanOrEqualTo(atLeast);
         assertThat(application.log()).containsPattern("order \\d+ refused");
 

@@ -73,7 +73,7 @@ class SeataStarterTest {
             for (int kill = 1; kill <= 3; kill++) {
                 SeataShop.awaitTaken(application, 200 * kill);
                 shop.node().kill();
-                shop.node().startAgain();
+                shop.node().restart();
             }
             shop.checkedEnd(application, 1_000);
         }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.Examples;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -59,7 +59,7 @@ class SpringSagaTest {
     }
 
     private static String books(int port) throws IOException, InterruptedException {
-        return Http.get("http://127.0.0.1:" + port + "/books").body();
+        return TestHttp.get("http://127.0.0.1:" + port + "/books").body();
     }
 
     private static boolean fits(String books) {
@@ -73,7 +73,7 @@ class SpringSagaTest {
 
     @Test
     void ordersAreWholeOrUndoneAndToldOnce() throws Exception {
-        int port = HeldPorts.take();
+        int port = ReservedPorts.reserve();
         try (NodeProcess node = NodeProcess.start(folder.resolve("node"))) {
             try (JavaProcess shop = shop(node, Examples.springSaga(), port, 1, 100_000)) {
                 Conditions.await("orders", SOON, () -> shop.log().contains("order " + COUNT + " "));
@@ -87,7 +87,7 @@ class SpringSagaTest {
                 Conditions.await(
                         "the end of all transactions",
                         SOON,
-                        () -> Http.get(open).body().equals("{\"items\":[]}"));
+                        () -> TestHttp.get(open).body().equals("{\"items\":[]}"));
                 Conditions.await("books that fit", SOON, () -> fits(books(port)));
                 assertThat(book(books(port), "taken")).isGreaterThan(COUNT);
                 assertThat(shop.log()).contains("refused: the card of", "changes her mind");

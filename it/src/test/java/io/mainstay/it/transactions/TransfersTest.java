@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.Examples;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.transactions.client.TransactionClient;
@@ -41,7 +41,7 @@ class TransfersTest {
 
     @TempDir Path folder;
 
-    private final int bankPort = HeldPorts.take();
+    private final int bankPort = ReservedPorts.reserve();
 
     private JavaProcess startBank() {
         JavaProcess bank =
@@ -57,7 +57,7 @@ class TransfersTest {
         Conditions.await(
                 "the bank to open",
                 PATIENCE,
-                () -> Http.get("http://127.0.0.1:" + bankPort + "/ready").status() == 200);
+                () -> TestHttp.get("http://127.0.0.1:" + bankPort + "/ready").status() == 200);
         return bank;
     }
 
@@ -100,7 +100,7 @@ class TransfersTest {
                 long until = (long) TRANSFERS * kill / (KILLS + 1);
                 Conditions.await("transfers", PATIENCE, () -> told(clerks) >= until);
                 node.kill();
-                node.startAgain();
+                node.restart();
                 bank.kill();
                 bank = startBank();
             }
@@ -125,8 +125,8 @@ class TransfersTest {
             if (ends.containsKey(gid)) {
                 continue;
             }
-            Http.Answer answer =
-                    Http.get("http://127.0.0.1:%d/api/dtmsvr/query?gid=%s".formatted(port, gid));
+            TestHttp.Response answer =
+                    TestHttp.get("http://127.0.0.1:%d/api/dtmsvr/query?gid=%s".formatted(port, gid));
             JsonNode transaction = JSON.readTree(answer.body()).get("transaction");
             String status = transaction.isNull() ? "none" : transaction.get("status").asString();
             if (!List.of("succeed", "failed", "none").contains(status)) {
@@ -157,7 +157,7 @@ class TransfersTest {
                                 assertThat(found.branch()).isEqualTo("01");
                                 assertThat(found.what()).contains("'confirm'");
                             });
-            assertThat(Http.get(node.httpUrl() + "/api/v1/transaction-differences").body())
+            assertThat(TestHttp.get(node.httpUrl() + "/api/v1/transaction-differences").body())
                     .contains(lost);
         } finally {
             database.dispose();

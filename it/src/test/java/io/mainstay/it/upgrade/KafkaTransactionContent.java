@@ -71,7 +71,7 @@ final class KafkaTransactionContent implements ReleasedData.Content {
             producer.commitTransaction();
         }
         List<String> committed =
-                Conditions.value(
+                Conditions.awaitValue(
                         "the commit marker",
                         NodeClients.DEADLINE,
                         () -> {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import tools.jackson.databind.JsonNode;
@@ -49,16 +49,16 @@ record NodeClients(NodeProcess node, Properties facts) {
     }
 
     JsonNode call(String method, String url, String body) throws Exception {
-        Http.Answer response = send(method, url, body, basic(USER));
+        TestHttp.Response response = send(method, url, body, basic(USER));
         assertThat(response.status())
                 .as("%s %s: %s", method, url, response.body())
                 .isBetween(200, 299);
         return JsonMapper.shared().readTree(response.body());
     }
 
-    static Http.Answer send(String method, String url, String body, String authorization)
+    static TestHttp.Response send(String method, String url, String body, String authorization)
             throws Exception {
-        return Http.call(
+        return TestHttp.call(
                 method,
                 url,
                 body.replace('\'', '"'),

@@ -1,6 +1,6 @@
 package io.mainstay.it.upgrade;
 
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +52,7 @@ final class ReleasedData {
 
     /// Creates the first user, and leaves ZooKeeper's port open.
     static void createAdministrator(NodeClients clients) throws Exception {
-        Http.call(
+        TestHttp.call(
                 "PUT",
                 clients.node().httpUrl() + "/api/v1/users/" + NodeClients.USER,
                 "{\"role\":\"ADMIN\",\"password\":\"" + NodeClients.PASSWORD + "\"}");

@@ -50,7 +50,7 @@ class ReleasedDataMaker {
         settings.addAll(List.of("transactions.retry-ms=200", "transactions.give-up-ms=1000"));
         return NodeProcess.start(
                 JavaProcess.sameJava(),
-                List.of(NodeProcess.COMPILE_QUICKLY),
+                List.of(NodeProcess.C1_ONLY_FLAG),
                 System.getProperty("mainstay.released") + "/lib/*",
                 home,
                 settings.toArray(String[]::new));
@@ -74,7 +74,7 @@ class ReleasedDataMaker {
                     .hasSizeGreaterThanOrEqualTo(5);
 
             // A restart begins the interval again, which leaves time for the tail.
-            node.startAgain();
+            node.restart();
             ReleasedData.write(clients, ReleasedData.TAIL);
             backUp(node, kept.resolve("backup"));
             node.kill();

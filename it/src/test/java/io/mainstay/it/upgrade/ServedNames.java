@@ -1,6 +1,6 @@
 package io.mainstay.it.upgrade;
 
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 
 import tools.jackson.databind.JsonNode;
 
@@ -64,7 +64,7 @@ final class ServedNames {
             addFields("field " + route + " ", clients.get(route), names);
         }
         String metrics =
-                Http.call(
+                TestHttp.call(
                                 "GET",
                                 clients.node().httpUrl() + "/metrics",
                                 "",

@@ -10,7 +10,7 @@ import com.rabbitmq.client.GetResponse;
 
 import io.mainstay.client.Credentials;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import tools.jackson.databind.JsonNode;
@@ -155,13 +155,13 @@ final class Stored {
         register(node, "/ns/team-a/eureka/", "S1", "a");
         for (int i = 0; i < SERVICES; i += 8) {
             String app = eureka(node, "/eureka/") + "apps/S" + i;
-            taken(Http.call("DELETE", app + "/b", ""));
-            taken(Http.call("PUT", app + "/a/status?value=OUT_OF_SERVICE", ""));
-            taken(Http.call("PUT", app + "/a/metadata?colour=green", ""));
+            taken(TestHttp.call("DELETE", app + "/b", ""));
+            taken(TestHttp.call("PUT", app + "/a/status?value=OUT_OF_SERVICE", ""));
+            taken(TestHttp.call("PUT", app + "/a/metadata?colour=green", ""));
         }
-        taken(Http.call("DELETE", eureka(node, "/eureka/") + "apps/S7/a", ""));
-        taken(Http.call("DELETE", eureka(node, "/eureka/") + "apps/S7/b", ""));
-        taken(Http.call("PUT", node.httpUrl() + "/api/v1/registry/protection?enabled=false", ""));
+        taken(TestHttp.call("DELETE", eureka(node, "/eureka/") + "apps/S7/a", ""));
+        taken(TestHttp.call("DELETE", eureka(node, "/eureka/") + "apps/S7/b", ""));
+        taken(TestHttp.call("PUT", node.httpUrl() + "/api/v1/registry/protection?enabled=false", ""));
     }
 
     private static String eureka(NodeProcess node, String path) {
@@ -179,17 +179,17 @@ final class Stored {
                  "leaseInfo":{"renewalIntervalInSecs":30,"durationInSecs":3600},"metadata":{"zone":"z%s"}}}
                 """
                         .formatted(id, app, app, id);
-        taken(Http.call("POST", eureka(node, path) + "apps/" + app, instance));
+        taken(TestHttp.call("POST", eureka(node, path) + "apps/" + app, instance));
     }
 
-    private static void taken(Http.Answer answer) {
+    private static void taken(TestHttp.Response answer) {
         assertThat(answer.status()).as(answer.body()).isBetween(200, 299);
     }
 
     /// @return what a client with the token sends
     private static String users(NodeProcess node) throws Exception {
         String users = node.httpUrl() + "/api/v1/users/";
-        taken(Http.call("PUT", users + ROOT, "{\"password\":\"" + PASSWORD + "\"}"));
+        taken(TestHttp.call("PUT", users + ROOT, "{\"password\":\"" + PASSWORD + "\"}"));
         taken(
                 asRoot(
                         "PUT",
@@ -214,8 +214,8 @@ final class Stored {
         return "Bearer " + token.path("token").asString();
     }
 
-    private static Http.Answer asRoot(String method, String url, String json) throws Exception {
-        return Http.call(method, url, json, "application/json", "Authorization", basic());
+    private static TestHttp.Response asRoot(String method, String url, String json) throws Exception {
+        return TestHttp.call(method, url, json, "application/json", "Authorization", basic());
     }
 
     private static String basic() {
@@ -251,7 +251,7 @@ final class Stored {
         for (String service : List.of("S1", "S7", "S8")) {
             long before = subscriber.revision(service);
             taken(
-                    Http.call(
+                    TestHttp.call(
                             "PUT",
                             instances + service + "/new",
                             "{\"host\":\"127.0.0.1\",\"port\":8080}",
@@ -266,7 +266,7 @@ final class Stored {
             subscriber.await(service, with);
             assertThat(subscriber.revision(service)).isGreaterThan(before);
             taken(
-                    Http.call(
+                    TestHttp.call(
                             "DELETE",
                             instances + service + "/new",
                             "",
@@ -315,8 +315,8 @@ final class Stored {
                 JSON.readTree(
                         asRoot("GET", node.httpUrl() + "/api/v1/registry/protection", "").body());
         assertThat(protection.path("enabled").asBoolean(true)).isFalse();
-        Http.Answer byToken =
-                Http.call(
+        TestHttp.Response byToken =
+                TestHttp.call(
                         "GET",
                         node.httpUrl() + "/api/v1/overview",
                         "",
@@ -324,7 +324,7 @@ final class Stored {
                         "Authorization",
                         expected.bearer);
         assertThat(byToken.status()).isEqualTo(200);
-        assertThat(Http.get(node.httpUrl() + "/api/v1/overview").status()).isEqualTo(401);
+        assertThat(TestHttp.get(node.httpUrl() + "/api/v1/overview").status()).isEqualTo(401);
     }
 
     /// Each instance as people see it, without its lease, which began anew.
@@ -443,12 +443,12 @@ final class Stored {
     }
 
     private static GetResponse get(Channel channel, String queue) {
-        return Conditions.value(
+        return Conditions.awaitValue(
                 "a message in " + queue, SOON, () -> channel.basicGet(queue, false));
     }
 
     private static GetResponse take(Channel channel, String queue) {
-        return Conditions.value("a message in " + queue, SOON, () -> channel.basicGet(queue, true));
+        return Conditions.awaitValue("a message in " + queue, SOON, () -> channel.basicGet(queue, true));
     }
 
     private static byte[] text(String value) {

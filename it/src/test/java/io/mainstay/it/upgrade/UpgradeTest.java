@@ -59,7 +59,7 @@ class UpgradeTest {
             assertThat(Files.readString(folder.resolve("data/identity"))).startsWith("format=3\n");
             Stored.check(node, expected);
             node.kill();
-            node.startAgain();
+            node.restart();
             Stored.checkRegistry(node, expected);
             Stored.checkClient(node, folder.resolve("cache"));
         }

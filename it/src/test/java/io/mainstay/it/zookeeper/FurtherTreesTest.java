@@ -3,7 +3,7 @@ package io.mainstay.it.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.Program;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestCertificate;
 
@@ -28,8 +28,8 @@ class FurtherTreesTest {
 
     @Test
     void aTreeHasAPortOverTlsAndCommandsReachIt() throws Exception {
-        TestCertificate certificate = TestCertificate.make(folder.resolve("tls"), "EC");
-        int port = HeldPorts.take();
+        TestCertificate certificate = TestCertificate.create(folder.resolve("tls"), "EC");
+        int port = ReservedPorts.reserve();
         try (NodeProcess node =
                         NodeProcess.start(
                                 folder.resolve("node"),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.it.Examples;
 import io.mainstay.it.Program;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -43,7 +43,7 @@ class KafkaBrokersTest {
 
     @TempDir Path folder;
 
-    private final List<Integer> ports = List.of(HeldPorts.take(), HeldPorts.take());
+    private final List<Integer> ports = List.of(ReservedPorts.reserve(), ReservedPorts.reserve());
 
     private static String address(NodeProcess node) {
         return "127.0.0.1:" + node.zooKeeperPort();
@@ -139,7 +139,7 @@ class KafkaBrokersTest {
 
                 node.kill();
                 publishes("before");
-                node.startAgain();
+                node.restart();
                 admin.createTopics(List.of(new NewTopic("after", 2, (short) 2))).all().get();
                 publishes("after");
 
@@ -189,7 +189,7 @@ class KafkaBrokersTest {
                 consumes("old");
                 admin.createTopics(List.of(new NewTopic("new", 2, (short) 1))).all().get();
                 publishes("new");
-                assertThat(broker.alive()).isTrue();
+                assertThat(broker.isAlive()).isTrue();
             }
         }
     }

@@ -85,7 +85,7 @@ class SpringZooKeeperTest {
                     assertThat(both.split(" ")).doesNotHaveDuplicates().hasSize(2);
                     awaitInstances(two, both);
                     node.kill();
-                    node.startAgain();
+                    node.restart();
                     client.setData().forPath(GREETING, bytes("good morning"));
                     awaitGreeting(one, "good morning");
                     awaitGreeting(two, "good morning");

@@ -3,8 +3,8 @@ package io.mainstay.it.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.apache.curator.framework.CuratorFramework;
@@ -43,7 +43,7 @@ class StockZooKeeperClientTest {
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @TempDir static Path home;
-    private static final int SECOND_TREE = HeldPorts.take();
+    private static final int SECOND_TREE = ReservedPorts.reserve();
     private static NodeProcess node;
 
     @BeforeAll
@@ -136,7 +136,7 @@ class StockZooKeeperClientTest {
             create(second, "/apart", CreateMode.PERSISTENT);
             assertThat(first.exists("/apart", false)).isNull();
             assertThat(
-                            Http.get(
+                            TestHttp.get(
                                             node.httpUrl()
                                                     + "/api/v1/coordination/znodes?path=/apart&tree=2")
                                     .status())
@@ -148,15 +148,15 @@ class StockZooKeeperClientTest {
     void monitorsAskAsTheyAskAnAdminServer() throws Exception {
         try (ZooKeeper client = client(event -> {})) {
             create(client, "/seen", CreateMode.EPHEMERAL);
-            assertThat(Http.get(node.httpUrl() + "/commands/mntr").body())
+            assertThat(TestHttp.get(node.httpUrl() + "/commands/mntr").body())
                     .contains(
                             "\"command\":\"monitor\"",
                             "\"error\":null",
                             "\"server_state\":\"standalone\"");
             String session = "0x" + Long.toHexString(client.getSessionId());
-            assertThat(Http.get(node.httpUrl() + "/commands/dump").body())
+            assertThat(TestHttp.get(node.httpUrl() + "/commands/dump").body())
                     .contains("\"" + session + "\":[\"/seen\"]");
-            assertThat(Http.get(node.httpUrl() + "/commands/nothing").status()).isEqualTo(404);
+            assertThat(TestHttp.get(node.httpUrl() + "/commands/nothing").status()).isEqualTo(404);
         }
     }
 
@@ -246,7 +246,7 @@ class StockZooKeeperClientTest {
                 create(client, "/kept", CreateMode.EPHEMERAL);
                 long session = client.getSessionId();
                 killed.kill();
-                killed.startAgain();
+                killed.restart();
                 assertThat(back.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
                 assertThat(client.getSessionId()).isEqualTo(session);
                 assertThat(client.exists("/kept", false).getEphemeralOwner()).isEqualTo(session);

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.Program;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.apache.zookeeper.CreateMode;
@@ -284,7 +284,7 @@ class ZnodeImportTest {
         assertThat(dump(here, "/files")).isEqualTo(expected);
         for (String top : List.of("/kinds/in-snapshot", "/kinds/in-log")) {
             assertThat(
-                            Http.get(
+                            TestHttp.get(
                                             node.httpUrl()
                                                     + "/api/v1/coordination/znodes?path="
                                                     + top

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.apache.jute.BinaryOutputArchive;
@@ -112,7 +112,7 @@ class ZooKeeperLimitsTest {
             assertThat(client.exists("/large", false).getVersion()).isZero();
         }
         node.kill();
-        node.startAgain();
+        node.restart();
         try (ZooKeeper client = connect(node.zooKeeperPort())) {
             assertThat(client.getData("/large", false, null)).isEqualTo(data);
         }
@@ -206,9 +206,9 @@ class ZooKeeperLimitsTest {
             for (int i = 0; i < 70; i++) {
                 client.multi(List.of(create(parent + "/" + i, CreateMode.EPHEMERAL)));
             }
-            assertThat(Http.call("DELETE", url, "").body()).contains("TOO_LARGE");
+            assertThat(TestHttp.call("DELETE", url, "").body()).contains("TOO_LARGE");
         }
-        assertThat(Http.call("DELETE", url, "").body()).containsPattern("\"changes\":\\s*2");
+        assertThat(TestHttp.call("DELETE", url, "").body()).containsPattern("\"changes\":\\s*2");
     }
 
     /// At 1,000 containers per interval this would take two minutes.

@@ -1,8 +1,8 @@
 package org.apache.curator.test;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.Http;
-import io.mainstay.testkit.Invitation;
+import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
 
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
@@ -77,14 +77,14 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
     private static List<Started> alive(Collection<Integer> ports) {
         return ports.stream()
                 .map(STARTED::get)
-                .filter(one -> one != null && one.node.process().alive())
+                .filter(one -> one != null && one.node.process().isAlive())
                 .toList();
     }
 
     /// A node is ready once it reaches enough of the others, which may be about to start.
     private static void again(NodeProcess node, List<Integer> ensemble)
             throws InterruptedException {
-        Thread start = Thread.ofPlatform().start(node::startAgain);
+        Thread start = Thread.ofPlatform().start(node::restart);
         if (alive(ensemble).size() + 1 > ensemble.size() / 2) {
             start.join(BOUND);
         }
@@ -105,7 +105,7 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
         List<Started> others = alive(ensemble);
         if (!others.isEmpty()) {
             Started one = others.getFirst();
-            settings.addAll(List.of(Invitation.ask(one.node, one.peerAddress)));
+            settings.addAll(List.of(JoinSettings.request(one.node, one.peerAddress)));
         }
         NodeProcess node = NodeProcess.start(home, settings.toArray(new String[0]));
         STARTED.put(port, new Started(home, node, address));
@@ -116,7 +116,7 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
     }
 
     private static boolean allVote(NodeProcess node, int nodes) throws Exception {
-        Matcher groups = VOTERS.matcher(Http.get(node.httpUrl() + "/api/v1/cluster").body());
+        Matcher groups = VOTERS.matcher(TestHttp.get(node.httpUrl() + "/api/v1/cluster").body());
         int whole = 0;
         while (groups.find()) {
             whole += groups.group(1).split(",", -1).length == nodes ? 1 : 0;

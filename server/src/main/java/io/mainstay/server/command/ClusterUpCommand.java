@@ -39,14 +39,14 @@ import java.util.concurrent.TimeUnit;
         })
 public final class ClusterUpCommand implements Callable<Integer> {
 
-    private static final int MOST_NODES = 9;
+    private static final int MAX_NODES = 9;
     private static final int INVITATION_ATTEMPTS = 10;
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "How many, 1 to " + MOST_NODES + " (default 3).")
+            description = "How many, 1 to " + MAX_NODES + " (default 3).")
     private int nodes;
 
     @Option(
@@ -72,60 +72,60 @@ public final class ClusterUpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (nodes < 1 || nodes > MOST_NODES) {
+        if (nodes < 1 || nodes > MAX_NODES) {
             throw new CliException(
-                    ExitCode.USAGE, "--nodes is " + nodes + "; allowed: 1 to " + MOST_NODES);
+                    ExitCode.USAGE, "--nodes is " + nodes + "; allowed: 1 to " + MAX_NODES);
         }
-        List<LocalNode> all = new ArrayList<>();
-        Thread end = Thread.ofPlatform().name("stop").unstarted(() -> endAll(all));
-        Runtime.getRuntime().addShutdownHook(end);
+        List<LocalNodeProcess> all = new ArrayList<>();
+        Thread stopper = Thread.ofPlatform().name("stop").unstarted(() -> stopAll(all));
+        Runtime.getRuntime().addShutdownHook(stopper);
         try {
             Directories.create(data);
             for (int number = 1; number <= nodes; number++) {
-                all.add(LocalNode.of(data, number, settings));
+                all.add(LocalNodeProcess.of(data, number, settings));
             }
             start(all);
             print(all);
-            for (LocalNode node : all) {
+            for (LocalNodeProcess node : all) {
                 // One that ends by itself, or is killed to see what happens, ends nothing else.
-                node.awaitEnd();
+                node.awaitExit();
             }
             return ExitCode.OK;
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
         } finally {
-            endAll(all);
+            stopAll(all);
         }
     }
 
     /// Those that were in the cluster start together, since one alone may not be served; newcomers are invited after that.
-    private static void start(List<LocalNode> all) throws IOException, InterruptedException {
-        LocalNode first = all.getFirst();
-        List<LocalNode> known = new ArrayList<>(all.stream().filter(LocalNode::isKnown).toList());
-        if (!known.contains(first)) {
-            known.addFirst(first);
+    private static void start(List<LocalNodeProcess> all) throws IOException, InterruptedException {
+        LocalNodeProcess first = all.getFirst();
+        List<LocalNodeProcess> existing = new ArrayList<>(all.stream().filter(LocalNodeProcess::isExistingMember).toList());
+        if (!existing.contains(first)) {
+            existing.addFirst(first);
         }
-        for (LocalNode node : known) {
+        for (LocalNodeProcess node : existing) {
             node.start(List.of());
         }
-        for (LocalNode node : known) {
+        for (LocalNodeProcess node : existing) {
             node.awaitReady();
         }
-        for (LocalNode node : all) {
-            if (!known.contains(node)) {
-                node.start(invitation(first));
+        for (LocalNodeProcess node : all) {
+            if (!existing.contains(node)) {
+                node.start(joinArguments(first));
                 node.awaitReady();
             }
         }
     }
 
-    private static List<String> invitation(LocalNode by) throws InterruptedException {
-        Object answer = invite(by.client());
+    private static List<String> joinArguments(LocalNodeProcess inviter) throws InterruptedException {
+        Object response = invite(inviter.client());
         return List.of(
                 "--join",
-                String.valueOf(Json.member(answer, "address")),
+                String.valueOf(Json.member(response, "address")),
                 "--token",
-                String.valueOf(Json.member(answer, "token")));
+                String.valueOf(Json.member(response, "token")));
     }
 
     /// On a busy machine the cluster may be without a leader for a while. An unused invitation
@@ -143,15 +143,15 @@ public final class ClusterUpCommand implements Callable<Integer> {
         }
     }
 
-    private static void endAll(List<LocalNode> all) {
+    private static void stopAll(List<LocalNodeProcess> all) {
         // Together: the last one alone has nobody to hand its groups over to.
-        List<Thread> ends = new ArrayList<>();
-        for (LocalNode node : List.copyOf(all)) {
-            ends.add(Thread.ofVirtual().start(node::end));
+        List<Thread> stoppers = new ArrayList<>();
+        for (LocalNodeProcess node : List.copyOf(all)) {
+            stoppers.add(Thread.ofVirtual().start(node::stop));
         }
-        for (Thread end : ends) {
+        for (Thread stopper : stoppers) {
             try {
-                end.join();
+                stopper.join();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
@@ -159,7 +159,7 @@ public final class ClusterUpCommand implements Callable<Integer> {
         }
     }
 
-    private void print(List<LocalNode> all) {
+    private void print(List<LocalNodeProcess> all) {
         if (spec == null) {
             return;
         }
@@ -167,13 +167,13 @@ public final class ClusterUpCommand implements Callable<Integer> {
         out.println("A cluster of " + all.size() + " is ready. Ctrl-C ends it.");
         out.println();
         Table table = new Table("node", "console", "eureka", "amqp", "process", "log");
-        for (LocalNode node : all) {
-            Map<String, String> at = node.addresses();
+        for (LocalNodeProcess node : all) {
+            Map<String, String> addresses = node.addresses();
             table.row(
                     node.name(),
-                    at.get("http"),
-                    at.get("eureka"),
-                    at.get("amqp"),
+                    addresses.get("http"),
+                    addresses.get("eureka"),
+                    addresses.get("amqp"),
                     node.pid(),
                     node.log());
         }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 public final class CompletionCommand implements Runnable {
 
     /// Where nothing else is known, names are asked of the node. They come quoted, and nothing here expands them.
-    private static final String NAMES =
+    private static final String NAME_COMPLETION =
             """
 
             function _complete_mainstay_names() {
@@ -57,7 +57,7 @@ public final class CompletionCommand implements Runnable {
         if (spec != null) {
             spec.commandLine()
                     .getOut()
-                    .print(AutoComplete.bash("mainstay", spec.root().commandLine()) + NAMES);
+                    .print(AutoComplete.bash("mainstay", spec.root().commandLine()) + NAME_COMPLETION);
             spec.commandLine().getOut().flush();
         }
     }

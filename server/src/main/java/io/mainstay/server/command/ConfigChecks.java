@@ -3,7 +3,7 @@ package io.mainstay.server.command;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.server.config.NodeConfig;
-import io.mainstay.server.config.TlsFiles;
+import io.mainstay.server.config.TlsFileValidator;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,96 +17,96 @@ import java.util.List;
 /// Checks of what is configured: ports, addresses, TLS.
 final class ConfigChecks {
 
-    private static final Finding ON = Finding.ok("tls", "on");
+    private static final DoctorFinding TLS_ON = DoctorFinding.ok("tls", "on");
 
     /// A certificate that ends sooner is worth a word.
-    private static final Duration TLS_NOTICE = Duration.ofDays(14);
+    private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
     private ConfigChecks() {}
 
-    static List<Finding> all(NodeConfig config, Instant now) {
-        List<Finding> findings = new ArrayList<>();
-        findings.add(bind(config));
-        findings.add(tls(config, now));
-        findings.add(console(config));
-        for (HeadFactory head : config.house().heads()) {
+    static List<DoctorFinding> checkAll(NodeConfig config, Instant now) {
+        List<DoctorFinding> findings = new ArrayList<>();
+        findings.add(checkBind(config));
+        findings.add(checkTls(config, now));
+        findings.add(checkConsole(config));
+        for (HeadFactory head : config.modules().heads()) {
             if (head.isEnabled(config.values())) {
                 head.ports().stream()
                         .filter(port -> port.isEnabled(config.values()))
-                        .map(port -> port(port.id(), config.bind(), port.port(config.values())))
+                        .map(port -> checkPort(port.id(), config.bind(), port.port(config.values())))
                         .forEach(findings::add);
             }
         }
         return findings;
     }
 
-    static Finding bind(NodeConfig config) {
-        return config.beyondLoopback()
-                ? Finding.warn(
+    static DoctorFinding checkBind(NodeConfig config) {
+        return config.isExposed()
+                ? DoctorFinding.warn(
                         "bind",
                         config.bind() + " can be reached from other machines",
                         "Users are needed then ('mainstay user init'); or bind to 127.0.0.1.")
-                : Finding.ok("bind", config.bind() + " can be reached from this machine only");
+                : DoctorFinding.ok("bind", config.bind() + " can be reached from this machine only");
     }
 
     /// @param now what the end of the certificate is compared with
-    static Finding tls(NodeConfig config, Instant now) {
+    static DoctorFinding checkTls(NodeConfig config, Instant now) {
         TlsKeyFiles tls = config.tls();
         if (tls == null) {
-            return config.beyondLoopback()
-                    ? Finding.warn(
+            return config.isExposed()
+                    ? DoctorFinding.warn(
                             "tls",
                             "passwords travel in the clear",
                             "Set tls.certificate and tls.key.")
-                    : Finding.ok("tls", "off, and not needed on loopback");
+                    : DoctorFinding.ok("tls", "off, and not needed on loopback");
         }
-        return TlsFiles.objection(config)
+        return TlsFileValidator.findProblem(config)
                 .map(
-                        objection ->
-                                Finding.bad(
+                        problem ->
+                                DoctorFinding.bad(
                                         "tls",
-                                        objection,
+                                        problem,
                                         "Give a PEM certificate and its key in PKCS #8, readable by this user."))
-                .orElseGet(() -> TlsFiles.end(tls).map(end -> tlsEnd(end, now)).orElse(ON));
+                .orElseGet(() -> TlsFileValidator.certificateExpiry(tls).map(expiry -> checkExpiry(expiry, now)).orElse(TLS_ON));
     }
 
-    static Finding tlsEnd(Instant end, Instant now) {
+    static DoctorFinding checkExpiry(Instant expiry, Instant now) {
         String fix = "Renew the certificate and start the node again.";
-        if (end.isBefore(now)) {
-            return Finding.bad("tls", "the certificate ended at " + end, fix);
+        if (expiry.isBefore(now)) {
+            return DoctorFinding.bad("tls", "the certificate ended at " + expiry, fix);
         }
-        return end.isBefore(now.plus(TLS_NOTICE))
-                ? Finding.warn(
+        return expiry.isBefore(now.plus(EXPIRY_WARNING))
+                ? DoctorFinding.warn(
                         "tls",
                         "the certificate ends at %s, within %d days"
-                                .formatted(end, TLS_NOTICE.toDays()),
+                                .formatted(expiry, EXPIRY_WARNING.toDays()),
                         fix)
-                : Finding.ok("tls", "on; the certificate ends at " + end);
+                : DoctorFinding.ok("tls", "on; the certificate ends at " + expiry);
     }
 
-    static Finding console(NodeConfig config) {
+    static DoctorFinding checkConsole(NodeConfig config) {
         return config.values().isOn("http.enabled")
-                ? Finding.ok("admin", "console and commands can reach the node")
-                : Finding.warn(
+                ? DoctorFinding.ok("admin", "console and commands can reach the node")
+                : DoctorFinding.warn(
                         "admin",
                         "http.enabled is false: no console, no metrics, no commands",
                         "Set http.enabled to true.");
     }
 
     /// @param name of the port in the configuration
-    static Finding port(String name, String bind, int port) {
+    static DoctorFinding checkPort(String name, String bind, int port) {
         String id = "port-" + name;
         if (port == 0) {
-            return Finding.ok(id, "a free one");
+            return DoctorFinding.ok(id, "a free one");
         }
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getByName(bind), port));
-            return Finding.ok(id, bind + ":" + port + " is free");
-        } catch (IOException taken) {
-            return Finding.warn(
+            return DoctorFinding.ok(id, bind + ":" + port + " is free");
+        } catch (IOException inUse) {
+            return DoctorFinding.warn(
                     id,
-                    bind + ":" + port + " cannot be bound: " + taken.getMessage(),
+                    bind + ":" + port + " cannot be bound: " + inUse.getMessage(),
                     "If it is not this node that runs already, stop its owner or set "
                             + name
                             + ".port.");

@@ -4,9 +4,9 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.Table;
 import io.mainstay.common.setting.Setting;
-import io.mainstay.server.config.Configuration.Value;
-import io.mainstay.server.config.Origin.Layer;
-import io.mainstay.server.config.Settings;
+import io.mainstay.server.config.ResolvedConfig.Value;
+import io.mainstay.server.config.ConfigOrigin.Layer;
+import io.mainstay.server.config.SettingsCatalog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ public final class ConfigCommand {
             description = "Shows this help.")
     private boolean help;
 
-    abstract static class Local implements Runnable {
+    abstract static class LocalSubcommand implements Runnable {
         @Option(
                 names = {"-h", "--help"},
                 usageHelp = true,
@@ -67,7 +67,7 @@ public final class ConfigCommand {
             description = "Shows what is set; with --effective also the defaults.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay config show --effective --origin"})
-    static final class Show extends Local {
+    static final class Show extends LocalSubcommand {
         @Mixin private ConfigOptions options = new ConfigOptions();
 
         @Option(names = "--effective", description = "Every key, not only those that are set.")
@@ -85,16 +85,16 @@ public final class ConfigCommand {
                 }
                 String key = value.setting().key();
                 if (origin) {
-                    table.row(key, shown(value), value.origin());
+                    table.row(key, redacted(value), value.origin());
                 } else {
-                    table.row(key, shown(value));
+                    table.row(key, redacted(value));
                 }
             }
             table.print(out());
         }
 
         /// Without the credentials of URLs.
-        private static String shown(Value value) {
+        private static String redacted(Value value) {
             return value.text().replaceAll("://[^/@,]*@", "://***@");
         }
     }
@@ -106,17 +106,17 @@ public final class ConfigCommand {
                     "Says all that a start would refuse, without starting; exit code 2 if there is anything. Reads the journal of a node that does not run.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay config check --config mainstay.yaml"})
-    static final class Check extends Local {
+    static final class Check extends LocalSubcommand {
         @Mixin private ConfigOptions options = new ConfigOptions();
 
         @Override
         public void run() {
-            StartObjections.Found found = StartObjections.of(options.load());
-            if (!found.sentences().isEmpty()) {
-                throw new CliException(ExitCode.USAGE, String.join("\n", found.sentences()));
+            PreflightChecks.Result result = PreflightChecks.run(options.load());
+            if (!result.problems().isEmpty()) {
+                throw new CliException(ExitCode.USAGE, String.join("\n", result.problems()));
             }
             out().println(
-                            found.running()
+                            result.running()
                                     ? "The configuration is right. A node runs with its data directory, so ports and journal were not looked at."
                                     : "The configuration is right.");
             out().flush();
@@ -129,16 +129,16 @@ public final class ConfigCommand {
             description = "Explains one key.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay config explain http.port"})
-    static final class Explain extends Local {
+    static final class Explain extends LocalSubcommand {
         @Parameters(paramLabel = "KEY", description = "The key.")
         private String key = "";
 
         @Override
         public void run() {
-            Setting setting = Settings.mainstay().find(key);
+            Setting setting = SettingsCatalog.mainstay().find(key);
             if (setting == null) {
                 String hint =
-                        Settings.mainstay()
+                        SettingsCatalog.mainstay()
                                 .nearest(key)
                                 .map(" Did you mean %s?"::formatted)
                                 .orElse("");

@@ -4,7 +4,7 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.config.Configuration;
+import io.mainstay.server.config.ResolvedConfig;
 import io.mainstay.server.config.NodeConfig;
 
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ import java.util.Map;
 /// The layers of the configuration as options.
 final class ConfigOptions {
 
-    private static final Path USUAL = Path.of("mainstay.yaml");
+    private static final Path DEFAULT_FILE = Path.of("mainstay.yaml");
 
     @Option(
             names = "--data",
@@ -62,21 +62,21 @@ final class ConfigOptions {
     NodeConfig load() {
         try {
             return ConfigLoader.load(chosenFile(), flags(), System.getenv());
-        } catch (ConfigException refused) {
-            throw new CliException(ExitCode.USAGE, String.valueOf(refused.getMessage()), refused);
+        } catch (ConfigException invalid) {
+            throw new CliException(ExitCode.USAGE, String.valueOf(invalid.getMessage()), invalid);
         }
     }
 
-    Configuration resolve() {
+    ResolvedConfig resolve() {
         try {
             return ConfigLoader.resolve(chosenFile(), flags(), System.getenv());
-        } catch (ConfigException refused) {
-            throw new CliException(ExitCode.USAGE, String.valueOf(refused.getMessage()), refused);
+        } catch (ConfigException invalid) {
+            throw new CliException(ExitCode.USAGE, String.valueOf(invalid.getMessage()), invalid);
         }
     }
 
     private @Nullable Path chosenFile() {
-        return file != null ? file : Files.exists(USUAL) ? USUAL : null;
+        return file != null ? file : Files.exists(DEFAULT_FILE) ? DEFAULT_FILE : null;
     }
 
     private Map<String, String> flags() {

@@ -20,22 +20,22 @@ final class DiskChecks {
     private DiskChecks() {}
 
     /// @param directory of the node, which may not exist yet
-    static List<Finding> all(Path directory, long watermarkBytes, long segmentBytes) {
-        Path existing = existing(directory.toAbsolutePath());
-        List<Finding> findings = new ArrayList<>();
-        findings.add(writable(directory, existing));
+    static List<DoctorFinding> checkAll(Path directory, long watermarkBytes, long segmentBytes) {
+        Path existing = nearestExisting(directory.toAbsolutePath());
+        List<DoctorFinding> findings = new ArrayList<>();
+        findings.add(checkWritable(directory, existing));
         try {
             findings.add(
-                    space(
+                    checkSpace(
                             Files.getFileStore(existing).getUsableSpace(),
                             watermarkBytes,
                             segmentBytes));
             if (Files.isWritable(existing)) {
-                findings.add(sync(syncMillis(existing)));
+                findings.add(checkSyncLatency(medianSyncMs(existing)));
             }
         } catch (IOException e) {
             findings.add(
-                    Finding.bad(
+                    DoctorFinding.bad(
                             "disk",
                             "the disk of " + existing + " cannot be used: " + e.getMessage(),
                             "Check the file system, or choose another data.dir."));
@@ -43,43 +43,43 @@ final class DiskChecks {
         return findings;
     }
 
-    static Finding writable(Path directory, Path existing) {
+    static DoctorFinding checkWritable(Path directory, Path existing) {
         return Files.isDirectory(existing) && Files.isWritable(existing)
-                ? Finding.ok("data-dir", directory + " can be written")
-                : Finding.bad(
+                ? DoctorFinding.ok("data-dir", directory + " can be written")
+                : DoctorFinding.bad(
                         "data-dir",
                         directory + " cannot be written",
                         "Make it belong to the user of the node, or choose another data.dir.");
     }
 
-    static Finding space(long freeBytes, long watermarkBytes, long segmentBytes) {
+    static DoctorFinding checkSpace(long freeBytes, long watermarkBytes, long segmentBytes) {
         String free = (freeBytes >> 20) + " MiB free";
         if (freeBytes <= watermarkBytes) {
-            return Finding.bad(
+            return DoctorFinding.bad(
                     "disk-space",
                     free + ": below the watermark, writes are refused",
                     "Free space, or lower disk.watermark-bytes.");
         }
         return freeBytes - watermarkBytes < 4 * segmentBytes
-                ? Finding.warn(
+                ? DoctorFinding.warn(
                         "disk-space",
                         free + ": few journal files fit above the watermark",
                         "Free space on the disk of data.dir.")
-                : Finding.ok("disk-space", free);
+                : DoctorFinding.ok("disk-space", free);
     }
 
-    static Finding sync(double medianMs) {
+    static DoctorFinding checkSyncLatency(double medianMs) {
         String cause = "a synced write takes %.2f ms".formatted(medianMs);
         return medianMs <= SLOW_SYNC_MS
-                ? Finding.ok("disk-sync", cause)
-                : Finding.warn(
+                ? DoctorFinding.ok("disk-sync", cause)
+                : DoctorFinding.warn(
                         "disk-sync",
                         cause + "; each change waits for one",
                         "Put data.dir on a local SSD.");
     }
 
     /// Median of some synced writes into a file that has its blocks already.
-    private static double syncMillis(Path directory) throws IOException {
+    private static double medianSyncMs(Path directory) throws IOException {
         Path file = Files.createTempFile(directory, ".mainstay-doctor", ".tmp");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.allocate(BLOCK_BYTES), 0);
@@ -98,7 +98,7 @@ final class DiskChecks {
         }
     }
 
-    private static Path existing(Path directory) {
+    private static Path nearestExisting(Path directory) {
         Path at = directory;
         while (!Files.exists(at) && at.getParent() != null) {
             at = at.getParent();

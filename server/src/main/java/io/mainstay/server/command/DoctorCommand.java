@@ -4,7 +4,7 @@ import io.mainstay.cli.AdminCommand.Form;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.Json;
 import io.mainstay.cli.Table;
-import io.mainstay.server.command.Finding.Level;
+import io.mainstay.server.command.DoctorFinding.Level;
 import io.mainstay.server.config.NodeConfig;
 
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ public final class DoctorCommand implements Callable<Integer> {
             paramLabel = "FORM",
             defaultValue = "table",
             description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
-    private Form form = Form.TABLE;
+    private Form format = Form.TABLE;
 
     @Option(
             names = "--warm-up",
@@ -68,18 +68,18 @@ public final class DoctorCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         NodeConfig config = options.load();
-        List<Finding> findings = new ArrayList<>(MachineChecks.all());
+        List<DoctorFinding> findings = new ArrayList<>(MachineChecks.checkAll());
         findings.addAll(
-                DiskChecks.all(
+                DiskChecks.checkAll(
                         config.dataDir(),
                         config.journal().watermarkBytes(),
                         config.journal().segmentBytes()));
-        findings.addAll(ConfigChecks.all(config, Instant.now()));
+        findings.addAll(ConfigChecks.checkAll(config, Instant.now()));
         CommandSpec present = spec;
         if (present != null) {
             print(findings, present.commandLine().getOut());
             if (warmUp) {
-                WarmUp.run(present.root(), starter);
+                WarmUpRun.run(present.root(), starter);
                 return ExitCode.OK;
             }
         }
@@ -88,29 +88,29 @@ public final class DoctorCommand implements Callable<Integer> {
                 : ExitCode.OK;
     }
 
-    private void print(List<Finding> findings, PrintWriter out) {
-        if (form == Form.JSON) {
-            out.println(Json.write(findings.stream().map(DoctorCommand::object).toList()));
+    private void print(List<DoctorFinding> findings, PrintWriter out) {
+        if (format == Form.JSON) {
+            out.println(Json.write(findings.stream().map(DoctorCommand::toJson).toList()));
         } else {
             Table table = new Table("check", "state", "finding", "fix");
-            for (Finding finding : findings) {
-                table.row(finding.id(), word(finding), finding.cause(), finding.fix());
+            for (DoctorFinding finding : findings) {
+                table.row(finding.id(), levelName(finding), finding.cause(), finding.fix());
             }
             table.print(out);
         }
         out.flush();
     }
 
-    private static Map<String, Object> object(Finding finding) {
-        Map<String, Object> object = new LinkedHashMap<>();
-        object.put("id", finding.id());
-        object.put("level", word(finding));
-        object.put("cause", finding.cause());
-        object.put("fix", finding.fix());
-        return object;
+    private static Map<String, Object> toJson(DoctorFinding finding) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("id", finding.id());
+        json.put("level", levelName(finding));
+        json.put("cause", finding.cause());
+        json.put("fix", finding.fix());
+        return json;
     }
 
-    private static String word(Finding finding) {
+    private static String levelName(DoctorFinding finding) {
         return finding.level().name().toLowerCase(Locale.ROOT);
     }
 }

@@ -46,18 +46,18 @@ public final class JournalCommand {
     private boolean help;
 
     /// What to do about a journal that is damaged, for every command that opens one.
-    static CliException damaged(CorruptJournalException damaged, NodeConfig config) {
+    static CliException corruptJournalError(CorruptJournalException corrupt, NodeConfig config) {
         return new CliException(
                 ExitCode.FAILED,
-                damaged.getMessage()
+                corrupt.getMessage()
                         + ". 'mainstay journal verify --data "
                         + config.dataDir()
                         + "' lists all that is damaged.",
-                damaged);
+                corrupt);
     }
 
     /// A command on the journal of one data directory.
-    abstract static class OfDirectory implements Callable<Integer> {
+    abstract static class JournalSubcommand implements Callable<Integer> {
 
         @Option(
                 names = "--data",
@@ -71,7 +71,7 @@ public final class JournalCommand {
                 paramLabel = "FORM",
                 defaultValue = "table",
                 description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
-        private Form form = Form.TABLE;
+        private Form format = Form.TABLE;
 
         @Option(
                 names = {"-h", "--help"},
@@ -95,8 +95,8 @@ public final class JournalCommand {
                 CommandSpec present = spec;
                 if (present != null) {
                     PrintWriter out = present.commandLine().getOut();
-                    if (form == Form.JSON) {
-                        out.println(Json.write(object(report)));
+                    if (format == Form.JSON) {
+                        out.println(Json.write(toJson(report)));
                     } else {
                         print(report, out);
                     }
@@ -111,40 +111,40 @@ public final class JournalCommand {
 
         abstract void print(VerifyReport report, PrintWriter out);
 
-        private static Map<String, Object> object(VerifyReport report) {
-            Map<String, Object> object = new LinkedHashMap<>();
-            object.put("intact", report.isIntact());
-            object.put("segments", report.segments());
-            object.put("segmentBytes", report.segmentBytes());
-            object.put("firstPosition", report.firstPosition());
-            object.put("end", report.end());
-            object.put("durableBelow", report.durableBelow());
-            object.put("cleanStop", report.cleanStop());
-            object.put("records", report.records());
-            object.put("tailBytes", report.tailBytes());
-            object.put("damages", report.corruptions().stream().map(OfDirectory::object).toList());
-            object.put("groups", report.groups().stream().map(OfDirectory::object).toList());
-            return object;
+        private static Map<String, Object> toJson(VerifyReport report) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("intact", report.isIntact());
+            json.put("segments", report.segments());
+            json.put("segmentBytes", report.segmentBytes());
+            json.put("firstPosition", report.firstPosition());
+            json.put("end", report.end());
+            json.put("durableBelow", report.durableBelow());
+            json.put("cleanStop", report.cleanStop());
+            json.put("records", report.records());
+            json.put("tailBytes", report.tailBytes());
+            json.put("damages", report.corruptions().stream().map(JournalSubcommand::toJson).toList());
+            json.put("groups", report.groups().stream().map(JournalSubcommand::toJson).toList());
+            return json;
         }
 
-        private static Map<String, Object> object(VerifyReport.Corruption damage) {
-            Map<String, Object> object = new LinkedHashMap<>();
-            object.put("file", damage.file());
-            object.put("position", damage.position());
-            object.put("from", damage.from());
-            object.put("to", damage.to());
-            object.put("reason", damage.reason());
-            return object;
+        private static Map<String, Object> toJson(VerifyReport.Corruption damage) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("file", damage.file());
+            json.put("position", damage.position());
+            json.put("from", damage.from());
+            json.put("to", damage.to());
+            json.put("reason", damage.reason());
+            return json;
         }
 
-        private static Map<String, Object> object(VerifyReport.GroupCount group) {
-            Map<String, Object> object = new LinkedHashMap<>();
-            object.put("group", group.group());
-            object.put("records", group.records());
-            object.put("batches", group.batches());
-            object.put("bytes", group.bytes());
-            object.put("lastOffset", group.lastOffset());
-            return object;
+        private static Map<String, Object> toJson(VerifyReport.GroupCount group) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("group", group.group());
+            json.put("records", group.records());
+            json.put("batches", group.batches());
+            json.put("bytes", group.bytes());
+            json.put("lastOffset", group.lastOffset());
+            return json;
         }
     }
 
@@ -154,7 +154,7 @@ public final class JournalCommand {
             description = "Reads every record; exit code 1 if something durable is damaged.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay journal verify --data mainstay-data"})
-    static final class Verify extends OfDirectory {
+    static final class Verify extends JournalSubcommand {
         @Override
         void print(VerifyReport report, PrintWriter out) {
             if (report.isIntact()) {
@@ -184,7 +184,7 @@ public final class JournalCommand {
             description = "Counts files, records and what each raft group has there.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay journal stats --data mainstay-data"})
-    static final class Stats extends OfDirectory {
+    static final class Stats extends JournalSubcommand {
         @Override
         void print(VerifyReport report, PrintWriter out) {
             out.println(

@@ -15,80 +15,80 @@ final class MachineChecks {
 
     static final long MIN_FILES = 4_096;
     static final long MIN_HEAP_BYTES = 128L << 20;
-    private static final Instant OLDEST_CLOCK = Instant.parse("2026-01-01T00:00:00Z");
+    private static final Instant EARLIEST_VALID_TIME = Instant.parse("2026-01-01T00:00:00Z");
     private static final Pattern NOFILE = Pattern.compile("Max open files\\s+(\\d+|unlimited)\\s");
 
     private MachineChecks() {}
 
-    static List<Finding> all() {
-        List<Finding> findings = new ArrayList<>();
-        findings.add(jdk(Runtime.version().feature()));
-        findings.add(heap(Runtime.getRuntime().maxMemory()));
-        findings.add(processors(Runtime.getRuntime().availableProcessors()));
-        findings.add(openFiles(limits()));
-        findings.add(clock(Instant.now()));
-        findings.add(encoding(java.nio.charset.Charset.defaultCharset().name()));
+    static List<DoctorFinding> checkAll() {
+        List<DoctorFinding> findings = new ArrayList<>();
+        findings.add(checkJdk(Runtime.version().feature()));
+        findings.add(checkHeap(Runtime.getRuntime().maxMemory()));
+        findings.add(checkProcessors(Runtime.getRuntime().availableProcessors()));
+        findings.add(checkOpenFiles(readLimits()));
+        findings.add(checkClock(Instant.now()));
+        findings.add(checkEncoding(java.nio.charset.Charset.defaultCharset().name()));
         return findings;
     }
 
-    static Finding jdk(int feature) {
+    static DoctorFinding checkJdk(int feature) {
         return feature >= 25
-                ? Finding.ok("jdk", "Java " + feature)
-                : Finding.bad("jdk", "Java " + feature + " is too old", "Install a JDK 25.");
+                ? DoctorFinding.ok("jdk", "Java " + feature)
+                : DoctorFinding.bad("jdk", "Java " + feature + " is too old", "Install a JDK 25.");
     }
 
-    static Finding heap(long bytes) {
+    static DoctorFinding checkHeap(long bytes) {
         String size = (bytes >> 20) + " MiB of heap";
         return bytes >= MIN_HEAP_BYTES
-                ? Finding.ok("heap", size)
-                : Finding.warn(
+                ? DoctorFinding.ok("heap", size)
+                : DoctorFinding.warn(
                         "heap", size + " is little", "Set MAINSTAY_JAVA_OPTS=-Xmx512m or more.");
     }
 
-    static Finding processors(int count) {
+    static DoctorFinding checkProcessors(int count) {
         return count >= 2
-                ? Finding.ok("processors", count + " processors")
-                : Finding.warn(
+                ? DoctorFinding.ok("processors", count + " processors")
+                : DoctorFinding.warn(
                         "processors",
                         "one processor: network and disk wait for each other",
                         "Give the node two processors.");
     }
 
     /// @param limits content of /proc/self/limits, empty where there is none
-    static Finding openFiles(String limits) {
+    static DoctorFinding checkOpenFiles(String limits) {
         Matcher found = NOFILE.matcher(limits);
         if (!found.find()) {
-            return Finding.ok("open-files", "no limit is known on this system");
+            return DoctorFinding.ok("open-files", "no limit is known on this system");
         }
         String limit = found.group(1);
         boolean enough = limit.equals("unlimited") || Long.parseLong(limit) >= MIN_FILES;
         return enough
-                ? Finding.ok("open-files", limit + " open files allowed")
-                : Finding.warn(
+                ? DoctorFinding.ok("open-files", limit + " open files allowed")
+                : DoctorFinding.warn(
                         "open-files",
                         "only " + limit + " open files allowed; each connection takes one",
                         "Raise it: ulimit -n 65536, or LimitNOFILE= of the service.");
     }
 
-    static Finding clock(Instant now) {
-        return now.isAfter(OLDEST_CLOCK)
-                ? Finding.ok("clock", "the clock says " + now.truncatedTo(ChronoUnit.SECONDS))
-                : Finding.bad(
+    static DoctorFinding checkClock(Instant now) {
+        return now.isAfter(EARLIEST_VALID_TIME)
+                ? DoctorFinding.ok("clock", "the clock says " + now.truncatedTo(ChronoUnit.SECONDS))
+                : DoctorFinding.bad(
                         "clock",
                         "the clock says " + now + ", which is before this program was made",
                         "Set the clock and let NTP keep it.");
     }
 
-    static Finding encoding(String charset) {
+    static DoctorFinding checkEncoding(String charset) {
         return charset.equals("UTF-8")
-                ? Finding.ok("encoding", charset)
-                : Finding.warn(
+                ? DoctorFinding.ok("encoding", charset)
+                : DoctorFinding.warn(
                         "encoding",
                         "text is read as " + charset,
                         "Start Java without -Dfile.encoding.");
     }
 
-    private static String limits() {
+    private static String readLimits() {
         Path file = Path.of("/proc/self/limits");
         try {
             return Files.isReadable(file) ? Files.readString(file) : "";

@@ -19,9 +19,9 @@ final class ReadyFile {
         if (parent != null) {
             Files.createDirectories(parent);
         }
-        Path half = target.resolveSibling(target.getFileName() + ".new");
-        Files.writeString(half, Json.write(addresses) + "\n");
+        Path temporary = target.resolveSibling(target.getFileName() + ".new");
+        Files.writeString(temporary, Json.write(addresses) + "\n");
         Files.move(
-                half, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 }

@@ -5,9 +5,9 @@ import io.mainstay.cli.ExitCode;
 import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.kernel.peer.NodeDisplayNames;
 import io.mainstay.server.config.NodeConfig;
-import io.mainstay.server.node.Logs;
-import io.mainstay.server.node.Recovery;
-import io.mainstay.server.node.RestoredNode;
+import io.mainstay.server.node.LoggingSetup;
+import io.mainstay.server.node.ClusterRecovery;
+import io.mainstay.server.node.RestoreVerifier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -58,12 +58,12 @@ public final class RecoverCommand implements Callable<Integer> {
     public Integer call() {
         NodeConfig config = options.load();
         // What goes wrong is told in a sentence.
-        Logs.configure(false, "error");
+        LoggingSetup.configure(false, "error");
         try {
-            Recovery.Survivor survivor = Recovery.look(config);
-            tell(plan(config, survivor));
+            ClusterRecovery.Survivor survivor = ClusterRecovery.inspect(config);
+            print(describePlan(config, survivor));
             if (dryRun || !yes) {
-                tell("", "Nothing was changed. The same line with --yes does it.");
+                print("", "Nothing was changed. The same line with --yes does it.");
                 return ExitCode.OK;
             }
             for (Map.Entry<Integer, String> other : survivor.others().entrySet()) {
@@ -76,16 +76,16 @@ public final class RecoverCommand implements Callable<Integer> {
                                             other.getValue()));
                 }
             }
-            RestoredNode.Contents now = Recovery.run(config);
-            tell(
+            RestoreVerifier.Contents contents = ClusterRecovery.run(config);
+            print(
                     "",
                     "The node is a cluster of its own: %,d services with %,d instances, %,d queues with %,d messages, %,d users."
                             .formatted(
-                                    now.services(),
-                                    now.instances(),
-                                    now.queues(),
-                                    now.messages(),
-                                    now.users()),
+                                    contents.services(),
+                                    contents.instances(),
+                                    contents.queues(),
+                                    contents.messages(),
+                                    contents.users()),
                     "Start it as ever, and let others in with 'mainstay cluster invite'.");
             return ExitCode.OK;
         } catch (IOException e) {
@@ -93,24 +93,24 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private static String[] plan(NodeConfig config, Recovery.Survivor survivor) {
+    private static String[] describePlan(NodeConfig config, ClusterRecovery.Survivor survivor) {
         return new String[] {
             "%s has %,d entries in its logs, the last of %s. It knew %d other nodes."
                     .formatted(
                             config.dataDir(),
                             survivor.entries(),
-                            survivor.last(),
+                            survivor.lastEntryTime(),
                             survivor.others().size()),
             "",
             "What may be lost:",
             "- the last changes that the others took and this node had not heard of; of several nodes that are left recover the one with most entries",
-            survivor.queues()
+            survivor.hasDataReplicas()
                     ? "- what queues, topics and transactions got that have no copy here"
                     : "- all messages, topics and transactions: they are on other nodes. Queues will be there, and empty"
         };
     }
 
-    private void tell(String... lines) {
+    private void print(String... lines) {
         CommandSpec present = spec;
         if (present != null) {
             PrintWriter out = present.commandLine().getOut();

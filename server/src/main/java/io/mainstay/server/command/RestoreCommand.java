@@ -5,10 +5,10 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.Json;
 import io.mainstay.common.backup.BackupHeader;
-import io.mainstay.server.backup.Restore;
+import io.mainstay.server.backup.BackupRestorer;
 import io.mainstay.server.config.NodeConfig;
-import io.mainstay.server.node.Logs;
-import io.mainstay.server.node.RestoredNode;
+import io.mainstay.server.node.LoggingSetup;
+import io.mainstay.server.node.RestoreVerifier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,7 @@ public final class RestoreCommand implements Callable<Integer> {
             paramLabel = "FORM",
             defaultValue = "table",
             description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
-    private Form form = Form.TABLE;
+    private Form format = Form.TABLE;
 
     @Option(
             names = {"-h", "--help"},
@@ -72,17 +72,17 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         // What goes wrong is told in a sentence.
-        Logs.configure(false, "error");
+        LoggingSetup.configure(false, "error");
         String name = file.toString();
         try (InputStream backup =
                 new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
             if (check) {
-                BackupHeader head = Restore.check(backup, name);
-                tell(fields(head), "%s is whole: %s".formatted(name, of(head)));
+                BackupHeader header = BackupRestorer.verify(backup, name);
+                print(fields(header), "%s is whole: %s".formatted(name, describe(header)));
             } else {
                 NodeConfig config = options.load();
-                BackupHeader head = Restore.into(config.dataDir(), backup, name);
-                look(config, head);
+                BackupHeader header = BackupRestorer.restoreInto(config.dataDir(), backup, name);
+                verifyAndReport(config, header);
             }
             return ExitCode.OK;
         } catch (NoSuchFileException missing) {
@@ -92,17 +92,17 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private void look(NodeConfig config, BackupHeader head) {
-        RestoredNode.Contents contents;
+    private void verifyAndReport(NodeConfig config, BackupHeader header) {
+        RestoreVerifier.Contents contents;
         try {
-            contents = RestoredNode.look(config);
+            contents = RestoreVerifier.verify(config);
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED,
                     "the backup is restored, but a node does not start on it: " + e.getMessage(),
                     e);
         }
-        Map<String, Object> fields = fields(head);
+        Map<String, Object> fields = fields(header);
         fields.put("data", config.dataDir().toString());
         fields.put("newCluster", contents.cluster());
         fields.put("queues", contents.queues());
@@ -113,12 +113,12 @@ public final class RestoreCommand implements Callable<Integer> {
         fields.put("topics", contents.topics());
         fields.put("openTransactions", contents.openTransactions());
         fields.put("jobs", contents.jobs());
-        tell(
+        print(
                 fields,
                 "%s has %s: %,d queues with %,d messages, %,d services with %,d instances, %,d users, %,d topics.%s"
                         .formatted(
                                 config.dataDir(),
-                                of(head),
+                                describe(header),
                                 contents.queues(),
                                 contents.messages(),
                                 contents.services(),
@@ -128,7 +128,7 @@ public final class RestoreCommand implements Callable<Integer> {
                                 resumeNotice(config, contents)));
     }
 
-    private static String resumeNotice(NodeConfig config, RestoredNode.Contents contents) {
+    private static String resumeNotice(NodeConfig config, RestoreVerifier.Contents contents) {
         if (contents.openTransactions() == 0 && contents.jobs() == 0) {
             return "";
         }
@@ -138,25 +138,25 @@ public final class RestoreCommand implements Callable<Integer> {
                 .formatted(contents.openTransactions(), contents.jobs(), config.dataDir());
     }
 
-    private static String of(BackupHeader head) {
-        return "%s as it was at %s".formatted(head.node(), head.createdAt());
+    private static String describe(BackupHeader header) {
+        return "%s as it was at %s".formatted(header.node(), header.createdAt());
     }
 
-    private static Map<String, Object> fields(BackupHeader head) {
+    private static Map<String, Object> fields(BackupHeader header) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("node", head.node());
-        fields.put("made", head.createdAt());
-        fields.put("version", head.version());
-        fields.put("cluster", head.cluster());
+        fields.put("node", header.node());
+        fields.put("made", header.createdAt());
+        fields.put("version", header.version());
+        fields.put("cluster", header.cluster());
         return fields;
     }
 
-    private void tell(Map<String, Object> fields, String sentence) {
+    private void print(Map<String, Object> fields, String message) {
         CommandSpec present = spec;
         if (present != null) {
             present.commandLine()
                     .getOut()
-                    .println(form == Form.JSON ? Json.write(fields) : sentence);
+                    .println(format == Form.JSON ? Json.write(fields) : message);
             present.commandLine().getOut().flush();
         }
     }

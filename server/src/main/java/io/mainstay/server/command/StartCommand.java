@@ -7,7 +7,7 @@ import io.mainstay.cli.Table;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.server.config.NodeConfig;
-import io.mainstay.server.node.Logs;
+import io.mainstay.server.node.LoggingSetup;
 
 import org.jspecify.annotations.Nullable;
 
@@ -79,36 +79,36 @@ public final class StartCommand implements Callable<Integer> {
         NodeConfig config = options.load();
         Console console = System.console();
         boolean terminal = console != null && console.isTerminal();
-        Logs.configure(config.log().json(terminal), config.log().level());
-        RunningNode running = new RunningNode(starter, config);
+        LoggingSetup.configure(config.log().isJson(terminal), config.log().level());
+        NodeRunner runner = new NodeRunner(starter, config);
         try {
             if (readyFile != null) {
                 Files.deleteIfExists(readyFile);
             }
             if (discard) {
-                Discarded.ifUseless(config);
+                DataDirectoryDiscarder.discardIfObsolete(config);
             }
-            print(running.start(readyFile), config);
-            running.awaitEnd();
+            printBanner(runner.start(readyFile), config);
+            runner.awaitShutdown();
             return ExitCode.OK;
-        } catch (PortUnavailableException taken) {
-            throw new CliException(ExitCode.CONFLICT, sentence(taken), taken);
-        } catch (CorruptJournalException damaged) {
-            throw JournalCommand.damaged(damaged, config);
+        } catch (PortUnavailableException inUse) {
+            throw new CliException(ExitCode.CONFLICT, errorMessage(inUse), inUse);
+        } catch (CorruptJournalException corrupt) {
+            throw JournalCommand.corruptJournalError(corrupt, config);
         } catch (IOException e) {
-            throw new CliException(ExitCode.FAILED, sentence(e), e);
+            throw new CliException(ExitCode.FAILED, errorMessage(e), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ExitCode.INTERRUPTED;
         }
     }
 
-    private static String sentence(IOException failure) {
+    private static String errorMessage(IOException failure) {
         String message = failure.getMessage();
         return message == null ? failure.toString() : message;
     }
 
-    private void print(Map<String, String> addresses, NodeConfig config) {
+    private void printBanner(Map<String, String> addresses, NodeConfig config) {
         CommandSpec present = spec;
         if (present == null) {
             return;

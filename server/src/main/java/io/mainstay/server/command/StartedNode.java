@@ -10,12 +10,12 @@ public interface StartedNode extends AutoCloseable {
     Map<String, String> addresses();
 
     /// Completes with a sentence for people when the node can serve nobody any more: it is to be closed then.
-    default CompletableFuture<String> mustEnd() {
+    default CompletableFuture<String> shutdownRequested() {
         return new CompletableFuture<>();
     }
 
     /// Completes with a sentence for people when the node is to be closed and started again on the same settings.
-    default CompletableFuture<String> startsAnew() {
+    default CompletableFuture<String> restartRequested() {
         return new CompletableFuture<>();
     }
 

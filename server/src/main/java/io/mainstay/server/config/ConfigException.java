@@ -12,7 +12,7 @@ public final class ConfigException extends Exception {
     public ConfigException(List<ConfigProblem> problems) {
         super(
                 problems.stream()
-                        .map(problem -> problem.origin() + ": " + problem.sentence())
+                        .map(problem -> problem.origin() + ": " + problem.message())
                         .collect(Collectors.joining("\n")));
         this.problems = List.copyOf(problems);
     }

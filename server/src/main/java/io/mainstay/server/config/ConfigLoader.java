@@ -5,8 +5,8 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.kernel.domain.DomainFactory;
-import io.mainstay.server.config.Configuration.Value;
-import io.mainstay.server.config.Origin.Layer;
+import io.mainstay.server.config.ResolvedConfig.Value;
+import io.mainstay.server.config.ConfigOrigin.Layer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 public final class ConfigLoader {
 
     /// Variables of the scripts, the tests and the CLI that are no settings.
-    private static final Set<String> OTHER_VARIABLES =
+    private static final Set<String> NON_SETTING_VARIABLES =
             Set.of(
                     "MAINSTAY_CI",
                     "MAINSTAY_SERVER",
@@ -45,9 +45,9 @@ public final class ConfigLoader {
     private final List<ConfigProblem> problems = new ArrayList<>();
     private final Map<String, Value> values = new LinkedHashMap<>();
 
-    private final Settings settings;
+    private final SettingsCatalog settings;
 
-    private ConfigLoader(Settings settings) {
+    private ConfigLoader(SettingsCatalog settings) {
         this.settings = settings;
     }
 
@@ -57,12 +57,12 @@ public final class ConfigLoader {
     public static NodeConfig load(
             @Nullable Path file, Map<String, String> flags, Map<String, String> environment)
             throws ConfigException {
-        return load(Settings.mainstay(), file, flags, environment);
+        return load(SettingsCatalog.mainstay(), file, flags, environment);
     }
 
     /// The same for another house.
     public static NodeConfig load(
-            Settings settings,
+            SettingsCatalog settings,
             @Nullable Path file,
             Map<String, String> flags,
             Map<String, String> environment)
@@ -71,14 +71,14 @@ public final class ConfigLoader {
     }
 
     /// As [#load], before it is typed: for `config show`.
-    public static Configuration resolve(
+    public static ResolvedConfig resolve(
             @Nullable Path file, Map<String, String> flags, Map<String, String> environment)
             throws ConfigException {
-        return resolve(Settings.mainstay(), file, flags, environment);
+        return resolve(SettingsCatalog.mainstay(), file, flags, environment);
     }
 
-    private static Configuration resolve(
-            Settings settings,
+    private static ResolvedConfig resolve(
+            SettingsCatalog settings,
             @Nullable Path file,
             Map<String, String> flags,
             Map<String, String> environment)
@@ -86,73 +86,73 @@ public final class ConfigLoader {
         ConfigLoader loader = new ConfigLoader(settings);
         for (Setting setting : settings.all()) {
             loader.values.put(
-                    setting.key(), new Value(setting, setting.defaultValue(), Origin.DEFAULT));
+                    setting.key(), new Value(setting, setting.defaultValue(), ConfigOrigin.DEFAULT));
         }
         if (file != null) {
-            YamlFile.read(file, loader::take, loader.problems);
+            YamlConfigReader.read(file, loader::set, loader.problems);
         }
-        loader.environment(environment);
-        flags.forEach((key, text) -> loader.take(key, text, new Origin(Layer.FLAG, "-X " + key)));
-        loader.relations();
+        loader.applyEnvironment(environment);
+        flags.forEach((key, text) -> loader.set(key, text, new ConfigOrigin(Layer.FLAG, "-X " + key)));
+        loader.validateCombinations();
         if (!loader.problems.isEmpty()) {
             throw new ConfigException(loader.problems);
         }
-        return new Configuration(settings, loader.values);
+        return new ResolvedConfig(settings, loader.values);
     }
 
-    private void environment(Map<String, String> variables) {
+    private void applyEnvironment(Map<String, String> variables) {
         Map<String, String> keys = new HashMap<>();
         settings.all().forEach(setting -> keys.put(setting.environmentName(), setting.key()));
         variables.entrySet().stream()
-                .filter(variable -> isOurs(variable.getKey()))
+                .filter(variable -> isSettingVariable(variable.getKey()))
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(
                         variable -> {
                             String name = variable.getKey();
-                            Origin origin =
-                                    new Origin(Layer.ENVIRONMENT, "environment variable " + name);
+                            ConfigOrigin origin =
+                                    new ConfigOrigin(Layer.ENVIRONMENT, "environment variable " + name);
                             String key = keys.get(name);
                             if (key == null) {
-                                unknown(
+                                reportUnknown(
                                         name,
                                         origin,
-                                        Settings.nearest(name, List.copyOf(keys.keySet())));
+                                        SettingsCatalog.nearest(name, List.copyOf(keys.keySet())));
                             } else {
-                                take(key, variable.getValue(), origin);
+                                set(key, variable.getValue(), origin);
                             }
                         });
     }
 
     /// A Kubernetes service named `mainstay` puts its own variables into each container; they are not meant for us.
-    private static boolean isOurs(String name) {
+    private static boolean isSettingVariable(String name) {
         return name.startsWith("MAINSTAY_")
-                && !OTHER_VARIABLES.contains(name)
+                && !NON_SETTING_VARIABLES.contains(name)
                 && !name.startsWith("MAINSTAY_SERVICE_")
                 && !name.equals("MAINSTAY_PORT")
                 && !name.startsWith("MAINSTAY_PORT_");
     }
 
-    private void take(String key, String text, Origin origin) {
+    private void set(String key, String text, ConfigOrigin origin) {
         Setting setting = settings.find(key);
         if (setting == null) {
-            unknown(key, origin, settings.nearest(key));
+            reportUnknown(key, origin, settings.nearest(key));
             return;
         }
-        Optional<String> refusal = setting.validate(text);
-        if (refusal.isPresent()) {
-            problems.add(new ConfigProblem(key, origin, refusal.get()));
+        Optional<String> rejection = setting.validate(text);
+        if (rejection.isPresent()) {
+            problems.add(new ConfigProblem(key, origin, rejection.get()));
         } else {
             values.put(key, new Value(setting, setting.normalize(text), origin));
         }
     }
 
-    private void unknown(String key, Origin origin, Optional<String> nearest) {
+    private void reportUnknown(String key, ConfigOrigin origin, Optional<String> nearest) {
         String hint = nearest.map(" Did you mean %s?"::formatted).orElse("");
         problems.add(new ConfigProblem(key, origin, "there is no setting " + key + "." + hint));
     }
 
-    private void relations() {
-        Configuration all = new Configuration(settings, values);
+    private void validateCombinations() {
+        ResolvedConfig all = new ResolvedConfig(settings, values);
         if (all.path("tls.certificate").isPresent() != all.path("tls.key").isPresent()) {
             Value given =
                     all.value(
@@ -183,24 +183,24 @@ public final class ConfigLoader {
                 problems.add(new ConfigProblem(key, value.origin(), key + " must not be empty"));
             }
         }
-        collector(all.value("traces.otlp-endpoint"));
-        oneHeadPerPort(all);
-        backups(all);
-        for (DomainFactory domain : settings.house().domains()) {
-            domain.check(all).forEach(objection -> object(all, objection));
+        validateCollector(all.value("traces.otlp-endpoint"));
+        validateUniquePorts(all);
+        validateBackups(all);
+        for (DomainFactory domain : settings.modules().domains()) {
+            domain.check(all).forEach(problem -> report(all, problem));
         }
-        for (HeadFactory head : settings.house().heads()) {
-            head.check(all).forEach(objection -> object(all, objection));
+        for (HeadFactory head : settings.modules().heads()) {
+            head.check(all).forEach(problem -> report(all, problem));
         }
     }
 
-    private void object(Configuration all, SettingViolation objection) {
-        Value value = all.value(objection.key());
-        problems.add(new ConfigProblem(objection.key(), value.origin(), objection.message()));
+    private void report(ResolvedConfig all, SettingViolation problem) {
+        Value value = all.value(problem.key());
+        problems.add(new ConfigProblem(problem.key(), value.origin(), problem.message()));
     }
 
-    private void collector(Value endpoint) {
-        if (!endpoint.text().isEmpty() && !isHttp(endpoint.text())) {
+    private void validateCollector(Value endpoint) {
+        if (!endpoint.text().isEmpty() && !isHttpUrl(endpoint.text())) {
             problems.add(
                     new ConfigProblem(
                             endpoint.setting().key(),
@@ -211,7 +211,7 @@ public final class ConfigLoader {
         }
     }
 
-    private static boolean isHttp(String text) {
+    private static boolean isHttpUrl(String text) {
         try {
             URI url = new URI(text);
             return ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))
@@ -219,37 +219,37 @@ public final class ConfigLoader {
                     && url.getUserInfo() == null
                     && url.getQuery() == null
                     && url.getFragment() == null;
-        } catch (URISyntaxException notOne) {
+        } catch (URISyntaxException malformed) {
             return false;
         }
     }
 
-    private void backups(Configuration all) {
+    private void validateBackups(ResolvedConfig all) {
         Path data = Path.of(all.text("data.dir")).toAbsolutePath().normalize();
         if (all.path("backup.folder")
-                .filter(folder -> folder.toAbsolutePath().normalize().startsWith(data))
+                .filter(directory -> directory.toAbsolutePath().normalize().startsWith(data))
                 .isPresent()) {
-            object(
+            report(
                     all,
                     new SettingViolation(
                             "backup.folder",
                             "backup.folder is \"%s\", which lies in the data directory: each backup would hold those before it; allowed: any other folder"
                                     .formatted(all.text("backup.folder"))));
         }
-        List<String> hours = all.list(Settings.BACKUP_HOURS);
+        List<String> hours = all.list(SettingsCatalog.BACKUP_HOURS);
         if (hours.isEmpty() || !hours.stream().allMatch(hour -> HOUR.matcher(hour).matches())) {
-            object(
+            report(
                     all,
                     new SettingViolation(
-                            Settings.BACKUP_HOURS,
+                            SettingsCatalog.BACKUP_HOURS,
                             "%s is \"%s\", allowed: hours of the day from 0 to 23, joined by commas, as 2,14"
                                     .formatted(
-                                            Settings.BACKUP_HOURS,
-                                            all.text(Settings.BACKUP_HOURS))));
+                                            SettingsCatalog.BACKUP_HOURS,
+                                            all.text(SettingsCatalog.BACKUP_HOURS))));
         }
     }
 
-    private void oneHeadPerPort(Configuration all) {
+    private void validateUniquePorts(ResolvedConfig all) {
         Map<Integer, HeadPort> owners = new HashMap<>();
         for (HeadPort head : settings.ports()) {
             int port = head.port(all);
@@ -258,7 +258,7 @@ public final class ConfigLoader {
             }
             HeadPort other = owners.putIfAbsent(port, head);
             if (other != null) {
-                object(
+                report(
                         all,
                         new SettingViolation(
                                 head.id() + ".port",

@@ -1,7 +1,7 @@
 package io.mainstay.server.config;
 
 import io.mainstay.head.base.TlsKeyFiles;
-import io.mainstay.server.house.House;
+import io.mainstay.server.house.ServerModules;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ import java.nio.file.Path;
 /// @param memoryWatermarkPercent above it publishers are blocked
 /// @param traces null: the node makes none
 public record NodeConfig(
-        Configuration values,
+        ResolvedConfig values,
         Path dataDir,
         String nodeId,
         String bind,
@@ -42,18 +42,18 @@ public record NodeConfig(
     public record Log(String format, String level) {
 
         /// @param terminal whether the log goes to a terminal
-        public boolean json(boolean terminal) {
+        public boolean isJson(boolean terminal) {
             return format.equals("json") || (format.equals("auto") && !terminal);
         }
     }
 
     /// What the node is made of.
-    public House house() {
-        return values.settings().house();
+    public ServerModules modules() {
+        return values.settings().modules();
     }
 
     /// Whether other machines can reach the heads.
-    public boolean beyondLoopback() {
+    public boolean isExposed() {
         try {
             return !InetAddress.getByName(bind).isLoopbackAddress();
         } catch (UnknownHostException unknown) {
@@ -62,7 +62,7 @@ public record NodeConfig(
         }
     }
 
-    private static @Nullable Traces traces(Configuration values) {
+    private static @Nullable Traces traces(ResolvedConfig values) {
         String endpoint = values.text("traces.otlp-endpoint");
         return endpoint.isEmpty()
                 ? null
@@ -72,7 +72,7 @@ public record NodeConfig(
                         values.intValue("traces.max-spans"));
     }
 
-    static NodeConfig of(Configuration values) {
+    static NodeConfig of(ResolvedConfig values) {
         Path certificate = values.path("tls.certificate").orElse(null);
         Path key = values.path("tls.key").orElse(null);
         return new NodeConfig(

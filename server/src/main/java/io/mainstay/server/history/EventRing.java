@@ -26,16 +26,16 @@ final class EventRing implements Closeable {
     static final int MAX_TEXT_BYTES = 340;
 
     private final int slots;
-    private final Deque<Event> events = new ArrayDeque<>();
-    private final FileOf<SlotFile> file;
-    private long next;
+    private final Deque<HistoryEvent> events = new ArrayDeque<>();
+    private final BestEffortFile<SlotFile> file;
+    private long nextNumber;
 
     /// @param slots how many are kept
-    EventRing(Disk disk, String name, int slots, Consumer<IOException> broken) {
+    EventRing(Disk disk, String name, int slots, Consumer<IOException> onFailure) {
         this.slots = slots;
-        TreeMap<Long, Event> found = new TreeMap<>();
+        TreeMap<Long, HistoryEvent> found = new TreeMap<>();
         this.file =
-                FileOf.open(
+                BestEffortFile.open(
                         () ->
                                 SlotFile.open(
                                         disk,
@@ -44,31 +44,31 @@ final class EventRing implements Closeable {
                                         SLOT_BYTES,
                                         slots,
                                         (names, slot) -> read(slot, found)),
-                        broken);
-        found.values().forEach(this::keep);
-        this.next = found.isEmpty() ? 0 : found.lastKey() + 1;
+                        onFailure);
+        found.values().forEach(this::remember);
+        this.nextNumber = found.isEmpty() ? 0 : found.lastKey() + 1;
         file.use(
                 it -> {
                     if (it.isNew()) {
-                        for (Map.Entry<Long, Event> event : found.entrySet()) {
-                            it.put(slot(event.getKey()), bytes(event.getKey(), event.getValue()));
+                        for (Map.Entry<Long, HistoryEvent> event : found.entrySet()) {
+                            it.put(slot(event.getKey()), encode(event.getKey(), event.getValue()));
                         }
                     }
                 });
     }
 
-    private static void read(ByteBuffer slot, TreeMap<Long, Event> into) {
+    private static void read(ByteBuffer slot, TreeMap<Long, HistoryEvent> into) {
         long number = slot.getLong();
         long atMs = slot.getLong();
         String[] parts = StandardCharsets.UTF_8.decode(slot).toString().split("\n", 2);
-        for (Event.Kind kind : Event.Kind.values()) {
+        for (HistoryEvent.Kind kind : HistoryEvent.Kind.values()) {
             if (parts.length == 2 && kind.name().equals(parts[0])) {
-                into.put(number, new Event(atMs, kind, parts[1]));
+                into.put(number, new HistoryEvent(atMs, kind, parts[1]));
             }
         }
     }
 
-    private void keep(Event event) {
+    private void remember(HistoryEvent event) {
         if (events.size() == slots) {
             events.removeFirst();
         }
@@ -76,34 +76,34 @@ final class EventRing implements Closeable {
     }
 
     /// Keeps an event in the place of the oldest one; a text that is too long is cut.
-    void add(Event event) {
-        Event kept = new Event(event.atMs(), event.kind(), fitting(event.text()));
-        keep(kept);
-        long number = next++;
-        file.use(it -> it.put(slot(number), bytes(number, kept)));
+    void add(HistoryEvent event) {
+        HistoryEvent truncated = new HistoryEvent(event.atMs(), event.kind(), truncate(event.text()));
+        remember(truncated);
+        long number = nextNumber++;
+        file.use(it -> it.put(slot(number), encode(number, truncated)));
     }
 
     private int slot(long number) {
         return (int) (number % slots);
     }
 
-    private static ByteBuffer bytes(long number, Event event) {
+    private static ByteBuffer encode(long number, HistoryEvent event) {
         byte[] text = (event.kind() + "\n" + event.text()).getBytes(StandardCharsets.UTF_8);
         ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES + text.length);
         return bytes.putLong(number).putLong(event.atMs()).put(text).flip();
     }
 
-    private static String fitting(String text) {
-        String fitting = text;
-        while (fitting.getBytes(StandardCharsets.UTF_8).length > MAX_TEXT_BYTES) {
-            int end = Math.min(fitting.length(), MAX_TEXT_BYTES) - 8;
-            fitting = fitting.substring(0, end) + "…";
+    private static String truncate(String text) {
+        String truncated = text;
+        while (truncated.getBytes(StandardCharsets.UTF_8).length > MAX_TEXT_BYTES) {
+            int end = Math.min(truncated.length(), MAX_TEXT_BYTES) - 8;
+            truncated = truncated.substring(0, end) + "…";
         }
-        return fitting;
+        return truncated;
     }
 
     /// The latest one of its kind, `null` if there is none.
-    @Nullable Event latest(Event.Kind kind) {
+    @Nullable HistoryEvent latest(HistoryEvent.Kind kind) {
         return events.reversed().stream()
                 .filter(event -> event.kind() == kind)
                 .findFirst()
@@ -116,7 +116,7 @@ final class EventRing implements Closeable {
     }
 
     /// Those after `fromMs`, in the order in which they came.
-    List<Event> since(long fromMs) {
+    List<HistoryEvent> since(long fromMs) {
         return events.stream().filter(event -> event.atMs() > fromMs).toList();
     }
 

@@ -19,69 +19,69 @@ final class SampleRing implements Closeable {
     /// @param values in the order of [Series]; NaN: not known
     record Sample(long atMs, double[] values) {}
 
-    private static final Series[] ALL = Series.values();
+    private static final HistorySeries[] ALL = HistorySeries.values();
 
     private final long stepMs;
     private final long[] atMs;
     private final double[] values;
-    private final FileOf<SlotFile> file;
+    private final BestEffortFile<SlotFile> file;
 
     /// @param steps how many are kept
-    SampleRing(Disk disk, String name, long stepMs, int steps, Consumer<IOException> broken) {
+    SampleRing(Disk disk, String name, long stepMs, int steps, Consumer<IOException> onFailure) {
         this.stepMs = stepMs;
         this.atMs = new long[steps];
         this.values = new double[steps * ALL.length];
-        Map<String, int[]> places = new HashMap<>();
+        Map<String, int[]> indexes = new HashMap<>();
         this.file =
-                FileOf.open(
+                BestEffortFile.open(
                         () ->
                                 SlotFile.open(
                                         disk,
                                         name,
-                                        Series.titles(),
+                                        HistorySeries.externalNames(),
                                         2 * Long.BYTES + ALL.length * Double.BYTES,
                                         steps,
                                         (names, slot) ->
-                                                keep(
+                                                load(
                                                         slot,
-                                                        places.computeIfAbsent(
-                                                                names, SampleRing::places))),
-                        broken);
+                                                        indexes.computeIfAbsent(
+                                                                names, SampleRing::seriesIndexes))),
+                        onFailure);
         file.use(
                 it -> {
                     for (int slot = 0; it.isNew() && slot < steps; slot++) {
                         if (atMs[slot] != 0) {
-                            it.put(slot, bytes(slot));
+                            it.put(slot, encode(slot));
                         }
                     }
                 });
     }
 
     /// Where the series of a file stand today; -1: there is none of that name any more.
-    private static int[] places(String names) {
-        return Arrays.stream(names.split(",")).mapToInt(SampleRing::place).toArray();
+    private static int[] seriesIndexes(String names) {
+        return Arrays.stream(names.split(",")).mapToInt(SampleRing::seriesIndex).toArray();
     }
 
-    private static int place(String title) {
-        for (Series series : ALL) {
-            if (series.title().equals(title)) {
+    private static int seriesIndex(String seriesName) {
+        for (HistorySeries series : ALL) {
+            if (series.externalName().equals(seriesName)) {
                 return series.ordinal();
             }
         }
         return -1;
     }
 
-    private void keep(ByteBuffer slot, int[] places) {
+    private void load(ByteBuffer slot, int[] indexes) {
         long at = slot.getLong();
         if (at % stepMs != 0) {
             return;
         }
         double[] found = new double[ALL.length];
         Arrays.fill(found, Double.NaN);
-        for (int place : places) {
+        for (int index : indexes) {
             double value = slot.remaining() < Double.BYTES ? Double.NaN : slot.getDouble();
-            if (place >= 0) {
-                found[place] = value;
+            if (index >= 0) {
+                found[index] = value;
             }
         }
         set(at, found);
@@ -98,12 +98,12 @@ final class SampleRing implements Closeable {
     ///
     /// @param wallMs any time within its step
     void put(long wallMs, double[] sample) {
-        long at = begin(wallMs);
+        long at = stepStart(wallMs);
         int slot = set(at, sample);
-        file.use(it -> it.put(slot, bytes(slot)));
+        file.use(it -> it.put(slot, encode(slot)));
     }
 
-    private ByteBuffer bytes(int slot) {
+    private ByteBuffer encode(int slot) {
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + ALL.length * Double.BYTES);
         bytes.putLong(atMs[slot]);
         for (int i = 0; i < ALL.length; i++) {
@@ -113,12 +113,12 @@ final class SampleRing implements Closeable {
     }
 
     /// When the step began in which `wallMs` lies.
-    long begin(long wallMs) {
+    long stepStart(long wallMs) {
         return Math.floorDiv(wallMs, stepMs) * stepMs;
     }
 
     /// When the latest step ended of which there is a sample; 0 if there is none.
-    long latest() {
+    long latestMs() {
         long latest = Arrays.stream(atMs).max().orElse(0);
         return latest == 0 ? 0 : latest + stepMs;
     }
@@ -126,8 +126,8 @@ final class SampleRing implements Closeable {
     /// Samples from the step of `fromMs` to that of `toMs`, oldest first. Steps without one are left out.
     List<Sample> between(long fromMs, long toMs) {
         List<Sample> found = new ArrayList<>();
-        long last = begin(toMs);
-        long first = Math.max(begin(fromMs), last - (atMs.length - 1) * stepMs);
+        long last = stepStart(toMs);
+        long first = Math.max(stepStart(fromMs), last - (atMs.length - 1) * stepMs);
         for (long at = first; at <= last; at += stepMs) {
             int slot = (int) Math.floorMod(at / stepMs, atMs.length);
             if (atMs[slot] == at) {

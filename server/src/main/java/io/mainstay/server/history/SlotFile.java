@@ -25,9 +25,9 @@ import java.util.zip.CRC32;
 final class SlotFile implements Closeable {
 
     private static final long MAGIC = 0x4d53_4849_5354_3031L;
-    private static final int HEADER = 4096;
-    private static final int FRONT = 20;
-    private static final int SLOT_FRONT = 8;
+    private static final int HEADER_BYTES = 4096;
+    private static final int FIXED_HEADER_BYTES = 20;
+    private static final int SLOT_HEADER_BYTES = 8;
 
     /// Of files of other versions, too.
     private static final int MAX_SLOT_BYTES = 1 << 16;
@@ -55,66 +55,66 @@ final class SlotFile implements Closeable {
             String names,
             int slotBytes,
             int slots,
-            BiConsumer<String, ByteBuffer> found)
+            BiConsumer<String, ByteBuffer> onSlot)
             throws IOException {
         if (disk.exists(name)) {
-            Disk.File present = disk.open(name, false);
+            Disk.File existing = disk.open(name, false);
             try {
-                Shape shape = shape(present);
-                if (shape != null) {
-                    read(present, shape, found);
-                    if (shape.equals(new Shape(slotBytes, slots, names))) {
-                        return new SlotFile(present, slotBytes, false);
+                Layout layout = readLayout(existing);
+                if (layout != null) {
+                    read(existing, layout, onSlot);
+                    if (layout.equals(new Layout(slotBytes, slots, names))) {
+                        return new SlotFile(existing, slotBytes, false);
                     }
                 }
             } catch (IOException | RuntimeException e) {
-                present.close();
+                existing.close();
                 throw e;
             }
-            present.close();
+            existing.close();
             disk.delete(name);
         }
         return new SlotFile(create(disk, name, names, slotBytes, slots), slotBytes, true);
     }
 
-    private record Shape(int slotBytes, int slots, String names) {}
+    private record Layout(int slotBytes, int slots, String names) {}
 
-    private static @Nullable Shape shape(Disk.File file) throws IOException {
-        ByteBuffer header = ByteBuffer.allocate(HEADER);
-        if (file.read(header, 0) < HEADER || header.flip().getLong() != MAGIC) {
+    private static @Nullable Layout readLayout(Disk.File file) throws IOException {
+        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
+        if (file.read(header, 0) < HEADER_BYTES || header.flip().getLong() != MAGIC) {
             return null;
         }
         int slotBytes = header.getInt();
         int slots = header.getInt();
         int nameBytes = header.getInt();
-        if (slotBytes <= SLOT_FRONT
+        if (slotBytes <= SLOT_HEADER_BYTES
                 || slotBytes > MAX_SLOT_BYTES
                 || slots <= 0
                 || slots > MAX_SLOTS
                 || nameBytes < 0
-                || nameBytes > HEADER - FRONT) {
+                || nameBytes > HEADER_BYTES - FIXED_HEADER_BYTES) {
             return null;
         }
         byte[] names = new byte[nameBytes];
         header.get(names);
-        return new Shape(slotBytes, slots, new String(names, StandardCharsets.UTF_8));
+        return new Layout(slotBytes, slots, new String(names, StandardCharsets.UTF_8));
     }
 
-    private static void read(Disk.File file, Shape shape, BiConsumer<String, ByteBuffer> found)
+    private static void read(Disk.File file, Layout layout, BiConsumer<String, ByteBuffer> onSlot)
             throws IOException {
-        ByteBuffer slot = ByteBuffer.allocate(shape.slotBytes());
-        for (int i = 0; i < shape.slots(); i++) {
-            file.read(slot.clear(), HEADER + (long) i * shape.slotBytes());
+        ByteBuffer slot = ByteBuffer.allocate(layout.slotBytes());
+        for (int i = 0; i < layout.slots(); i++) {
+            file.read(slot.clear(), HEADER_BYTES + (long) i * layout.slotBytes());
             slot.flip();
-            if (slot.remaining() < SLOT_FRONT) {
+            if (slot.remaining() < SLOT_HEADER_BYTES) {
                 return;
             }
             int crc = slot.getInt();
             int length = slot.getInt();
             if (length > 0 && length <= slot.remaining()) {
-                slot.limit(SLOT_FRONT + length);
+                slot.limit(SLOT_HEADER_BYTES + length);
                 if (crc(slot.duplicate()) == crc) {
-                    found.accept(shape.names(), slot);
+                    onSlot.accept(layout.names(), slot);
                 }
             }
         }
@@ -131,8 +131,8 @@ final class SlotFile implements Closeable {
         byte[] nameBytes = names.getBytes(StandardCharsets.UTF_8);
         Disk.File file = disk.open(name, true);
         try {
-            file.write(ByteBuffer.allocate(slotBytes * slots), HEADER);
-            ByteBuffer header = ByteBuffer.allocate(HEADER);
+            file.write(ByteBuffer.allocate(slotBytes * slots), HEADER_BYTES);
+            ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
             header.putLong(MAGIC).putInt(slotBytes).putInt(slots).putInt(nameBytes.length);
             header.put(nameBytes).clear();
             file.write(header, 0);
@@ -152,9 +152,9 @@ final class SlotFile implements Closeable {
     ///
     /// @param content what remains of it is at least 1 byte, and 8 less than a slot has at most
     void put(int slot, ByteBuffer content) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(SLOT_FRONT + content.remaining());
+        ByteBuffer bytes = ByteBuffer.allocate(SLOT_HEADER_BYTES + content.remaining());
         bytes.putInt(crc(content.duplicate())).putInt(content.remaining()).put(content).flip();
-        file.write(bytes, HEADER + (long) slot * slotBytes);
+        file.write(bytes, HEADER_BYTES + (long) slot * slotBytes);
     }
 
     @Override

@@ -19,9 +19,9 @@ import io.mainstay.registry.api.ProtectionView;
 import io.mainstay.registry.api.ProtectionView.Scope;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryTotals;
-import io.mainstay.server.history.Event;
-import io.mainstay.server.history.History;
-import io.mainstay.server.history.Series;
+import io.mainstay.server.history.HistoryEvent;
+import io.mainstay.server.history.NodeHistory;
+import io.mainstay.server.history.HistorySeries;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +37,9 @@ import java.util.TreeSet;
 /// Fills the node's [History]: figures at each of its steps, and each second what began or ended.
 final class HistorySampler implements AutoCloseable {
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
-    private final History history;
+    private final NodeHistory history;
     private final Platform platform;
     private final RaftGroups groups;
     private final Journal journal;
@@ -48,21 +48,21 @@ final class HistorySampler implements AutoCloseable {
     private final ClientConnections clients;
     private final TrafficCounters traffic;
     private final ResourceAlarm alarm;
-    private final RegistryEvents changes;
+    private final RegistryEventReporter registryEvents;
     private final @Nullable OperatingSystemMXBean system =
-            ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean known
-                    ? known
+            ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean extended
+                    ? extended
                     : null;
-    private final TreeSet<String> down = new TreeSet<>();
-    private final ProtectionEvents protection;
-    private final LostServices lost;
-    private int held;
-    private final Threads.Handle looking;
-    private Counted last;
+    private final TreeSet<String> downGroups = new TreeSet<>();
+    private final ProtectionEventReporter protection;
+    private final LostServiceTracker lostServices;
+    private int protectedScopes;
+    private final Threads.Handle task;
+    private Counters lastCounters;
     private long step;
 
     /// What only grows, at one moment.
-    private record Counted(
+    private record Counters(
             long nanos,
             MessageCounts messages,
             long received,
@@ -70,7 +70,7 @@ final class HistorySampler implements AutoCloseable {
             JournalStats journal,
             long cpuNanos) {}
 
-    HistorySampler(History history, Core core, MessagingTotals messages, ResourceAlarm alarm) {
+    HistorySampler(NodeHistory history, NodeCore core, MessagingTotals messages, ResourceAlarm alarm) {
         this.history = history;
         this.platform = core.platform();
         this.groups = core.groups();
@@ -81,59 +81,59 @@ final class HistorySampler implements AutoCloseable {
         this.clients = messaging.clients();
         this.traffic = messaging.traffic();
         this.alarm = alarm;
-        this.lost = new LostServices(registry);
-        this.changes =
-                new RegistryEvents(
-                        registry, lost, text -> history.happened(Event.Kind.REGISTRY, text));
+        this.lostServices = new LostServiceTracker(registry);
+        this.registryEvents =
+                new RegistryEventReporter(
+                        registry, lostServices, text -> history.recordEvent(HistoryEvent.Kind.REGISTRY, text));
         this.protection =
-                new ProtectionEvents(text -> history.happened(Event.Kind.PROTECTION, text));
-        this.last = counted(messages.compute());
-        this.step = platform.clock().wallMs() / History.STEP_MS;
-        history.began(VersionCommand.version());
-        alarm.addListener(this::alarmChanged);
-        this.looking = platform.threads().every("mainstay-history", LOOK, this::look);
+                new ProtectionEventReporter(text -> history.recordEvent(HistoryEvent.Kind.PROTECTION, text));
+        this.lastCounters = readCounters(messages.compute());
+        this.step = platform.clock().wallMs() / NodeHistory.STEP_MS;
+        history.recordStart(VersionCommand.version());
+        alarm.addListener(this::onAlarmChanged);
+        this.task = platform.threads().every("mainstay-history", TICK_INTERVAL, this::tick);
     }
 
     /// What is worth a look though the node is well: sentences without their ends.
     List<String> notes() {
-        return lost.sentence();
+        return lostServices.notes();
     }
 
-    private void alarmChanged() {
+    private void onAlarmChanged() {
         String reason = alarm.activeReason();
-        history.happened(
-                Event.Kind.ALARM,
+        history.recordEvent(
+                HistoryEvent.Kind.ALARM,
                 reason.isEmpty() ? "Publishers go on" : "Publishers are blocked: " + reason);
     }
 
-    private void look() {
-        groups();
-        protection();
-        long now = platform.clock().wallMs() / History.STEP_MS;
+    private void tick() {
+        checkGroups();
+        checkProtection();
+        long now = platform.clock().wallMs() / NodeHistory.STEP_MS;
         if (now != step) {
             step = now;
-            changes.look();
-            lost.look(platform.clock().wallMs());
+            registryEvents.tick();
+            lostServices.tick(platform.clock().wallMs());
             sample();
         }
     }
 
-    private void groups() {
+    private void checkGroups() {
         for (RaftGroup group : groups.hosted()) {
             RaftGroup.Role role = group.status().role();
-            if (!role.hasLeader() && down.add(group.name())) {
-                history.happened(
-                        Event.Kind.RAFT_GROUP,
+            if (!role.hasLeader() && downGroups.add(group.name())) {
+                history.recordEvent(
+                        HistoryEvent.Kind.RAFT_GROUP,
                         "The raft group %s is out of service: %s".formatted(group.name(), role));
-            } else if (role.hasLeader() && down.remove(group.name())) {
-                history.happened(
-                        Event.Kind.RAFT_GROUP,
+            } else if (role.hasLeader() && downGroups.remove(group.name())) {
+                history.recordEvent(
+                        HistoryEvent.Kind.RAFT_GROUP,
                         "The raft group %s is in service again".formatted(group.name()));
             }
         }
     }
 
-    private void protection() {
+    private void checkProtection() {
         ProtectionView view = registry.protection();
         Map<String, String> now = new LinkedHashMap<>();
         List<Scope> services = view.services().stream().filter(Scope::tripped).toList();
@@ -143,15 +143,15 @@ final class HistorySampler implements AutoCloseable {
             services.forEach(
                     scope ->
                             now.put(
-                                    RegistryEvents.shown(scope.namespace(), scope.name()),
+                                    RegistryEventReporter.displayName(scope.namespace(), scope.name()),
                                     scope.explanation()));
         }
-        held = services.size() + (view.global().tripped() ? 1 : 0);
-        protection.look(platform.clock().wallMs(), now);
+        protectedScopes = services.size() + (view.global().tripped() ? 1 : 0);
+        protection.tick(platform.clock().wallMs(), now);
     }
 
-    private Counted counted(MessagingTotals.Totals now) {
-        return new Counted(
+    private Counters readCounters(MessagingTotals.Totals now) {
+        return new Counters(
                 platform.clock().nanoTime(),
                 now.counts(),
                 traffic.get(TrafficCounters.Counter.RECEIVED),
@@ -161,59 +161,59 @@ final class HistorySampler implements AutoCloseable {
     }
 
     private void sample() {
-        double[] values = new double[Series.values().length];
+        double[] values = new double[HistorySeries.values().length];
         Arrays.fill(values, Double.NaN);
         MessagingTotals.Totals now = messages.compute();
-        Counted before = last;
-        Counted after = counted(now);
-        last = after;
-        rates(values, before, after, (after.nanos() - before.nanos()) / 1e9);
-        set(values, Series.READY, now.ready());
-        set(values, Series.UNACKED, now.unacked());
-        set(values, Series.MESSAGE_BYTES, now.bytes());
-        set(values, Series.QUEUES, now.queues());
-        set(values, Series.CONSUMERS, now.consumers());
-        set(values, Series.CONNECTIONS, clients.connections().size());
-        registry(values);
-        set(values, Series.MEMORY_USED, alarm.memory().usedBytes());
-        set(values, Series.MEMORY_LIMIT, alarm.memory().limitBytes());
-        set(values, Series.MEMORY_ALARM, alarm.memory().low() ? 1 : 0);
-        set(values, Series.DISK_ALARM, alarm.diskLow() ? 1 : 0);
-        set(values, Series.GROUPS_DOWN, down.size());
+        Counters before = lastCounters;
+        Counters after = readCounters(now);
+        lastCounters = after;
+        setRates(values, before, after, (after.nanos() - before.nanos()) / 1e9);
+        set(values, HistorySeries.READY, now.ready());
+        set(values, HistorySeries.UNACKED, now.unacked());
+        set(values, HistorySeries.MESSAGE_BYTES, now.bytes());
+        set(values, HistorySeries.QUEUES, now.queues());
+        set(values, HistorySeries.CONSUMERS, now.consumers());
+        set(values, HistorySeries.CONNECTIONS, clients.connections().size());
+        setRegistryStats(values);
+        set(values, HistorySeries.MEMORY_USED, alarm.memory().usedBytes());
+        set(values, HistorySeries.MEMORY_LIMIT, alarm.memory().limitBytes());
+        set(values, HistorySeries.MEMORY_ALARM, alarm.memory().isLow() ? 1 : 0);
+        set(values, HistorySeries.DISK_ALARM, alarm.isDiskLow() ? 1 : 0);
+        set(values, HistorySeries.GROUPS_DOWN, downGroups.size());
         try {
-            set(values, Series.DISK_FREE, platform.disk().usableBytes());
+            set(values, HistorySeries.DISK_FREE, platform.disk().usableBytes());
         } catch (IOException unknown) {
             // It stays "not known"; who writes tells what is wrong with the disk.
         }
         history.add(values);
     }
 
-    private static void set(double[] values, Series series, double value) {
+    private static void set(double[] values, HistorySeries series, double value) {
         values[series.ordinal()] = value;
     }
 
-    private static void rates(double[] values, Counted from, Counted to, double seconds) {
-        set(values, Series.PUBLISHED, (to.received() - from.received()) / seconds);
+    private static void setRates(double[] values, Counters from, Counters to, double seconds) {
+        set(values, HistorySeries.PUBLISHED, (to.received() - from.received()) / seconds);
         set(
                 values,
-                Series.DELIVERED,
+                HistorySeries.DELIVERED,
                 (to.messages().delivered() - from.messages().delivered()) / seconds);
-        set(values, Series.ACKED, (to.messages().acked() - from.messages().acked()) / seconds);
+        set(values, HistorySeries.ACKED, (to.messages().acked() - from.messages().acked()) / seconds);
         set(
                 values,
-                Series.REGISTRY_CHANGES,
+                HistorySeries.REGISTRY_CHANGES,
                 (to.registry().changes() - from.registry().changes()) / seconds);
-        set(values, Series.BEATS, (to.registry().heartbeats() - from.registry().heartbeats()) / seconds);
-        set(values, Series.CPU, (to.cpuNanos() - from.cpuNanos()) / 1e9 / seconds);
-        set(values, Series.JOURNAL, (to.journal().end() - from.journal().end()) / seconds);
+        set(values, HistorySeries.HEARTBEATS, (to.registry().heartbeats() - from.registry().heartbeats()) / seconds);
+        set(values, HistorySeries.CPU, (to.cpuNanos() - from.cpuNanos()) / 1e9 / seconds);
+        set(values, HistorySeries.JOURNAL, (to.journal().end() - from.journal().end()) / seconds);
         long syncs = to.journal().syncs() - from.journal().syncs();
         if (syncs > 0) {
             long nanos = to.journal().syncNanos() - from.journal().syncNanos();
-            set(values, Series.SYNC, nanos / 1e6 / syncs);
+            set(values, HistorySeries.SYNC, nanos / 1e6 / syncs);
         }
     }
 
-    private void registry(double[] values) {
+    private void setRegistryStats(double[] values) {
         int services = 0;
         int instances = 0;
         int up = 0;
@@ -225,15 +225,15 @@ final class HistorySampler implements AutoCloseable {
             }
             up += view.statusCounts().getOrDefault(ServiceInstanceStatus.UP, 0);
         }
-        set(values, Series.SERVICES, services);
-        set(values, Series.INSTANCES, instances);
-        set(values, Series.INSTANCES_UP, up);
-        set(values, Series.PROTECTED, held);
+        set(values, HistorySeries.SERVICES, services);
+        set(values, HistorySeries.INSTANCES, instances);
+        set(values, HistorySeries.INSTANCES_UP, up);
+        set(values, HistorySeries.PROTECTED, protectedScopes);
     }
 
     @Override
     public void close() {
-        looking.close();
-        history.ended();
+        task.close();
+        history.recordStop();
     }
 }

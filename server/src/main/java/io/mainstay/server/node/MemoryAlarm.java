@@ -15,16 +15,16 @@ import java.time.Duration;
 final class MemoryAlarm {
 
     /// Share of what there is.
-    static final double SLACK = 0.05;
+    static final double HYSTERESIS = 0.05;
 
-    static final Duration COLLECT = Duration.ofSeconds(10);
+    static final Duration ALARM_GC_INTERVAL = Duration.ofSeconds(10);
 
-    static final Duration LOOK_CLOSER = Duration.ofSeconds(1);
+    static final Duration MIN_GC_INTERVAL = Duration.ofSeconds(1);
 
     private final MemoryProbe probe;
     private final double watermark;
     private final Clock clock;
-    private long collectedNanos;
+    private long lastGcNanos;
     private volatile boolean low;
     private volatile MemoryProbe.Reading last;
 
@@ -33,36 +33,36 @@ final class MemoryAlarm {
         this.probe = probe;
         this.watermark = watermarkPercent / 100.0;
         this.clock = clock;
-        this.collectedNanos = clock.nanoTime();
+        this.lastGcNanos = clock.nanoTime();
         this.last = probe.read();
         this.low = last.reaches(watermark);
     }
 
     /// @return whether memory is short now
-    boolean look() {
+    boolean check() {
         MemoryProbe.Reading now = probe.read();
-        if (!low && now.usedReaches((1 + watermark) / 2) && hasPassed(LOOK_CLOSER)) {
+        if (!low && now.usedReaches((1 + watermark) / 2) && hasElapsed(MIN_GC_INTERVAL)) {
             now = collect();
         }
         last = now;
-        low = now.reaches(low ? watermark - SLACK : watermark);
-        if (low && now.heapReaches(watermark - SLACK) && hasPassed(COLLECT)) {
+        low = now.reaches(low ? watermark - HYSTERESIS : watermark);
+        if (low && now.heapReaches(watermark - HYSTERESIS) && hasElapsed(ALARM_GC_INTERVAL)) {
             collect();
         }
         return low;
     }
 
-    private boolean hasPassed(Duration sinceCollected) {
-        return clock.nanoTime() - collectedNanos >= sinceCollected.toNanos();
+    private boolean hasElapsed(Duration sinceLastGc) {
+        return clock.nanoTime() - lastGcNanos >= sinceLastGc.toNanos();
     }
 
     private MemoryProbe.Reading collect() {
         probe.collect();
-        collectedNanos = clock.nanoTime();
+        lastGcNanos = clock.nanoTime();
         return probe.read();
     }
 
-    boolean low() {
+    boolean isLow() {
         return low;
     }
 
@@ -76,7 +76,7 @@ final class MemoryAlarm {
         return (long) (watermark * (last.liveMaxBytes() + last.directMaxBytes()));
     }
 
-    String shown() {
+    String describe() {
         MemoryProbe.Reading now = last;
         return "heap %d of %d MiB alive, buffers %d of %d MiB, watermark %.0f %%"
                 .formatted(

@@ -20,16 +20,16 @@ interface MemoryProbe {
             long directBytes,
             long directMaxBytes) {
 
-        boolean reaches(double share) {
-            return liveBytes >= share * liveMaxBytes || directBytes >= share * directMaxBytes;
+        boolean reaches(double fraction) {
+            return liveBytes >= fraction * liveMaxBytes || directBytes >= fraction * directMaxBytes;
         }
 
-        boolean usedReaches(double share) {
-            return usedBytes >= share * liveMaxBytes;
+        boolean usedReaches(double fraction) {
+            return usedBytes >= fraction * liveMaxBytes;
         }
 
-        boolean heapReaches(double share) {
-            return liveBytes >= share * liveMaxBytes;
+        boolean heapReaches(double fraction) {
+            return liveBytes >= fraction * liveMaxBytes;
         }
     }
 }

@@ -46,11 +46,11 @@ record NodeHealth(
         Supplier<String> backupFailure,
         BooleanSupplier ready,
         Supplier<List<String>> notes,
-        @Nullable Instant certificateEnd,
+        @Nullable Instant certificateExpiry,
         Clock clock) {
 
     /// Of the problems that may stand for long and have an alert of their own: see [Problem#code].
-    static final List<String> ALERTED =
+    static final List<String> ALERTED_CODES =
             List.of(
                     "node-away",
                     "node-impaired",
@@ -61,14 +61,14 @@ record NodeHealth(
                     "link-certificate-ends");
 
     /// A certificate that ends sooner is a problem.
-    static final Duration CERTIFICATE_LEFT = Duration.ofDays(14);
+    static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
 
     /// @param code for programs; it stays
     /// @param problem what is wrong and why, a sentence
     /// @param advice what to do, a sentence
     record Problem(String code, String problem, String advice) {}
 
-    Map<String, Object> now() {
+    Map<String, Object> report() {
         List<Problem> problems = problems();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put(
@@ -79,7 +79,7 @@ record NodeHealth(
         return fields;
     }
 
-    boolean has(String code) {
+    boolean hasProblem(String code) {
         return problems().stream().anyMatch(problem -> problem.code().equals(code));
     }
 
@@ -87,15 +87,15 @@ record NodeHealth(
         List<Problem> problems = new ArrayList<>();
         journal(problems);
         groups(problems);
-        nodes(problems);
+        checkNodes(problems);
         clocks(problems);
-        resources(problems);
-        impairedNodes(problems);
-        pausedCalls(problems);
-        protection(problems);
-        certificate(problems);
-        linkCertificate(problems);
-        backups(problems);
+        checkResources(problems);
+        checkImpairedNodes(problems);
+        checkPausedCalls(problems);
+        checkProtection(problems);
+        checkCertificate(problems);
+        checkPeerCertificate(problems);
+        checkBackups(problems);
         return problems;
     }
 
@@ -111,24 +111,24 @@ record NodeHealth(
 
     private void groups(List<Problem> problems) {
         boolean halted = false;
-        List<RaftGroup> stay = new ArrayList<>();
-        List<RaftGroup> comeBack = new ArrayList<>();
+        List<RaftGroup> permanent = new ArrayList<>();
+        List<RaftGroup> recovering = new ArrayList<>();
         for (RaftGroup group : groups.hosted()) {
             RaftGroup.GroupStatus status = group.status();
             if (status.role() != RaftGroup.Role.FENCED && lacksMajority(status.voters())) {
                 halted = true;
             } else if (!status.role().hasLeader()) {
-                (group.isPermanentlyFenced() ? stay : comeBack).add(group);
+                (group.isPermanentlyFenced() ? permanent : recovering).add(group);
             }
         }
         // Without a journal no raft group serves, and nothing else is to be done.
         if (!journal.hasFailed()) {
-            down(
-                    stay,
+            groupsDown(
+                    permanent,
                     "It does not come back by itself: the log names the entry or file; restart the node, and if that does not help restore a backup.",
                     problems);
-            down(
-                    comeBack,
+            groupsDown(
+                    recovering,
                     "It comes back by itself within seconds; if it does not, look into the log.",
                     problems);
         }
@@ -141,16 +141,16 @@ record NodeHealth(
         }
     }
 
-    private static void down(List<RaftGroup> groups, String advice, List<Problem> problems) {
+    private static void groupsDown(List<RaftGroup> groups, String advice, List<Problem> problems) {
         if (!groups.isEmpty()) {
             RaftGroup first = groups.getFirst();
-            String problem = down(first.name(), first.status().role(), groups.size() - 1);
+            String problem = groupsDown(first.name(), first.status().role(), groups.size() - 1);
             problems.add(new Problem("raft-group-down", problem, advice));
         }
     }
 
     /// One sentence however many there are: who reads it needs the first to find the cause in the log.
-    static String down(String name, RaftGroup.Role role, int more) {
+    static String groupsDown(String name, RaftGroup.Role role, int more) {
         return "The raft group %s is out of service (%s)%s: the services and queues in %s take no changes"
                 .formatted(
                         name,
@@ -161,14 +161,14 @@ record NodeHealth(
 
     /// Without it a raft group has no leader, even if this member has not noticed yet.
     private boolean lacksMajority(List<Integer> voters) {
-        long there =
+        long reachable =
                 voters.stream()
                         .filter(node -> node == groups.nodeId() || cluster.isReachable(node))
                         .count();
-        return there <= voters.size() / 2;
+        return reachable <= voters.size() / 2;
     }
 
-    private void nodes(List<Problem> problems) {
+    private void checkNodes(List<Problem> problems) {
         for (ClusterMember member : cluster.members().byNode().values()) {
             if (member.node() != groups.nodeId() && !cluster.isReachable(member.node())) {
                 problems.add(
@@ -180,7 +180,7 @@ record NodeHealth(
                                                 member.address()),
                                 "Start it again; 'mainstay cluster status' says what may be lost until then. If it is gone for good, 'mainstay cluster replace %s' has another machine take its place."
                                         .formatted(
-                                                ClusterPicture.inACommand(
+                                                ClusterStatusSnapshot.commandLineName(
                                                         cluster.members().names(),
                                                         member.node()))));
             }
@@ -188,41 +188,41 @@ record NodeHealth(
     }
 
     private void clocks(List<Problem> problems) {
-        String differ = clocks.get();
-        if (!differ.isEmpty()) {
+        String skew = clocks.get();
+        if (!skew.isEmpty()) {
             problems.add(
                     new Problem(
                             "clocks-differ",
-                            withoutItsEnd(differ),
+                            withoutFinalPeriod(skew),
                             "Set them by NTP; no restart is needed. Until then time to live, delays and time-outs may be early or late."));
         }
     }
 
-    private void resources(List<Problem> problems) {
-        if (alarm.diskLow()) {
+    private void checkResources(List<Problem> problems) {
+        if (alarm.isDiskLow()) {
             problems.add(
                     new Problem(
                             "disk-low",
                             "The disk is below its watermark, so publishers are blocked and changes are refused",
                             "Free space where the data directory lies, or let consumers empty their queues: 'mainstay queue list --sort bytes' shows the largest."));
         }
-        if (alarm.memory().low()) {
+        if (alarm.memory().isLow()) {
             problems.add(
                     new Problem(
                             "memory-low",
-                            "Memory is short, so publishers are blocked: " + alarm.memory().shown(),
+                            "Memory is short, so publishers are blocked: " + alarm.memory().describe(),
                             "Look for clients that take deliveries and do not acknowledge them, and for transactions that stay open; or give the node more memory."));
         }
     }
 
     /// This node's own disk and memory have problems of their own.
-    private void impairedNodes(List<Problem> problems) {
+    private void checkImpairedNodes(List<Problem> problems) {
         vitals.impairedNodes()
                 .forEach(
-                        (node, all) -> {
+                        (node, impairments) -> {
                             if (node != groups.nodeId()) {
-                                problems.add(impaired(node, all));
-                            } else if (all.contains(Impairment.SLOW)) {
+                                problems.add(impaired(node, impairments));
+                            } else if (impairments.contains(Impairment.SLOW)) {
                                 problems.add(impaired(node, Set.of(Impairment.SLOW)));
                             }
                         });
@@ -245,7 +245,7 @@ record NodeHealth(
                         : "Run 'mainstay status' against that node for details. It leads again once its alarm has ended.");
     }
 
-    private void pausedCalls(List<Problem> problems) {
+    private void checkPausedCalls(List<Problem> problems) {
         if (callsPaused) {
             problems.add(
                     new Problem(
@@ -255,44 +255,44 @@ record NodeHealth(
         }
     }
 
-    private void protection(List<Problem> problems) {
+    private void checkProtection(List<Problem> problems) {
         var view = registry.protection();
-        Scope held =
+        Scope tripped =
                 view.global().tripped()
                         ? view.global()
                         : view.services().stream().filter(Scope::tripped).findFirst().orElse(null);
-        if (held != null) {
+        if (tripped != null) {
             problems.add(
                     new Problem(
                             "evictions-held",
-                            withoutItsEnd(held.explanation()),
+                            withoutFinalPeriod(tripped.explanation()),
                             "If the network between them and this node is broken, mend it; if they are really gone, 'mainstay registry release' lets them go."));
         }
     }
 
     /// A problem is a part of a sentence.
-    private static String withoutItsEnd(String sentence) {
-        return sentence.endsWith(".") ? sentence.substring(0, sentence.length() - 1) : sentence;
+    private static String withoutFinalPeriod(String message) {
+        return message.endsWith(".") ? message.substring(0, message.length() - 1) : message;
     }
 
-    private void certificate(List<Problem> problems) {
-        if (certificateEnd == null) {
+    private void checkCertificate(List<Problem> problems) {
+        if (certificateExpiry == null) {
             return;
         }
-        long leftMs = certificateEnd.toEpochMilli() - clock.wallMs();
-        if (leftMs < CERTIFICATE_LEFT.toMillis()) {
+        long remainingMs = certificateExpiry.toEpochMilli() - clock.wallMs();
+        if (remainingMs < CERTIFICATE_WARNING.toMillis()) {
             problems.add(
                     new Problem(
                             "certificate-ends",
-                            leftMs < 0
+                            remainingMs < 0
                                     ? "The node's certificate has expired, so clients refuse it"
                                     : "The node's certificate expires in %d days"
-                                            .formatted(Duration.ofMillis(leftMs).toDays()),
+                                            .formatted(Duration.ofMillis(remainingMs).toDays()),
                             "Put a new one at the path that 'tls.certificate' names, and restart the node."));
         }
     }
 
-    private void backups(List<Problem> problems) {
+    private void checkBackups(List<Problem> problems) {
         String failure = backupFailure.get();
         if (!failure.isEmpty()) {
             problems.add(
@@ -304,15 +304,15 @@ record NodeHealth(
     }
 
     /// It renews itself, so it never comes this near to its end while all is well.
-    private void linkCertificate(List<Problem> problems) {
-        Instant end = cluster.certificateExpiry();
-        if (end != null
-                && end.isBefore(Instant.ofEpochMilli(clock.wallMs()).plus(CERTIFICATE_LEFT))) {
+    private void checkPeerCertificate(List<Problem> problems) {
+        Instant expiry = cluster.certificateExpiry();
+        if (expiry != null
+                && expiry.isBefore(Instant.ofEpochMilli(clock.wallMs()).plus(CERTIFICATE_WARNING))) {
             problems.add(
                     new Problem(
                             "link-certificate-ends",
                             "This node's certificate for the other nodes ends on %s and could not be renewed; then they do not hear it any more"
-                                    .formatted(end),
+                                    .formatted(expiry),
                             "The log says why: look for 'could not be renewed'. It is tried again each second, so mend the cause, mostly a clock that is wrong or a data directory that cannot be written."));
         }
     }

@@ -8,7 +8,7 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Disk;
-import io.mainstay.server.trace.Tracing;
+import io.mainstay.server.trace.NodeTracing;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
@@ -52,15 +52,15 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
                     .register(meters);
         }
         gc.bindTo(meters);
-        journal(journal);
+        registerJournal(journal);
         FunctionCounter.builder("mainstay.journal.relocated", groups, RaftGroups::relocatedBytes)
                 .description("bytes of old messages written again to free segments")
                 .baseUnit("bytes")
                 .register(meters);
-        groups.hosted().forEach(this::group);
+        groups.hosted().forEach(this::registerGroup);
     }
 
-    private void journal(Journal journal) {
+    private void registerJournal(Journal journal) {
         FunctionCounter.builder("mainstay.journal.appended", journal, j -> j.stats().end())
                 .baseUnit("bytes")
                 .register(meters);
@@ -75,7 +75,7 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
         Gauge.builder("mainstay.journal.full", journal, j -> j.isFull() ? 1 : 0).register(meters);
     }
 
-    private void group(RaftGroup group) {
+    private void registerGroup(RaftGroup group) {
         Tags tags = Tags.of("group", group.name());
         Gauge.builder(
                         "mainstay.group.leader",
@@ -101,7 +101,7 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
     }
 
     /// What people and alerts ask of the node as a whole.
-    void node(NodeHealth health, Core core) {
+    void registerNode(NodeHealth health, NodeCore core) {
         Gauge.builder("mainstay.ready", core, c -> c.isReady() ? 1 : 0)
                 .description("whether clients are served")
                 .register(meters);
@@ -112,24 +112,24 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .description("always 1: its label is what counts")
                 .tags(Tags.of("release", BuildInfo.present().toString()))
                 .register(meters);
-        for (String code : NodeHealth.ALERTED) {
-            Gauge.builder("mainstay.problem", health, h -> h.has(code) ? 1 : 0)
+        for (String code : NodeHealth.ALERTED_CODES) {
+            Gauge.builder("mainstay.problem", health, h -> h.hasProblem(code) ? 1 : 0)
                     .description("whether 'mainstay status' finds that")
                     .tags(Tags.of("code", code))
                     .register(meters);
         }
-        Gauge.builder("mainstay.disk.free", core.platform().disk(), NodeMetrics::free)
+        Gauge.builder("mainstay.disk.free", core.platform().disk(), NodeMetrics::freeBytes)
                 .baseUnit("bytes")
                 .register(meters);
-        Instant end = health.certificateEnd();
-        double endSeconds = end == null ? Double.NaN : end.getEpochSecond();
-        Gauge.builder("mainstay.certificate.end", () -> endSeconds)
+        Instant expiry = health.certificateExpiry();
+        double expirySeconds = expiry == null ? Double.NaN : expiry.getEpochSecond();
+        Gauge.builder("mainstay.certificate.end", () -> expirySeconds)
                 .baseUnit("seconds")
                 .description("when the certificate expires, Unix time; not a number without TLS")
                 .register(meters);
     }
 
-    private static double free(Disk disk) {
+    private static double freeBytes(Disk disk) {
         try {
             return disk.usableBytes();
         } catch (IOException unknown) {
@@ -138,23 +138,23 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
     }
 
     @Override
-    public void gauge(Metric figure, DoubleSupplier now) {
-        Gauge.builder(figure.name(), now, DoubleSupplier::getAsDouble)
-                .description(orNull(figure.description()))
-                .baseUnit(orNull(figure.unit()))
-                .tags(tags(figure))
+    public void gauge(Metric metric, DoubleSupplier value) {
+        Gauge.builder(metric.name(), value, DoubleSupplier::getAsDouble)
+                .description(orNull(metric.description()))
+                .baseUnit(orNull(metric.unit()))
+                .tags(tags(metric))
                 .strongReference(true)
                 .register(meters);
     }
 
     @Override
-    public void counter(Metric figure, DoubleSupplier now) {
+    public void counter(Metric metric, DoubleSupplier value) {
         // The meter itself holds its source weakly.
-        sources.add(now);
-        FunctionCounter.builder(figure.name(), now, DoubleSupplier::getAsDouble)
-                .description(orNull(figure.description()))
-                .baseUnit(orNull(figure.unit()))
-                .tags(tags(figure))
+        sources.add(value);
+        FunctionCounter.builder(metric.name(), value, DoubleSupplier::getAsDouble)
+                .description(orNull(metric.description()))
+                .baseUnit(orNull(metric.unit()))
+                .tags(tags(metric))
                 .register(meters);
     }
 
@@ -162,17 +162,17 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
         return text.isEmpty() ? null : text;
     }
 
-    private static Tags tags(Metric figure) {
-        return figure.labels().entrySet().stream()
+    private static Tags tags(Metric metric) {
+        return metric.labels().entrySet().stream()
                 .reduce(
                         Tags.empty(),
                         (tags, label) -> tags.and(label.getKey(), label.getValue()),
                         Tags::and);
     }
 
-    void alarm(ResourceAlarm alarm) {
+    void registerAlarm(ResourceAlarm alarm) {
         MemoryAlarm memory = alarm.memory();
-        Gauge.builder("mainstay.memory.low", memory, m -> m.low() ? 1 : 0)
+        Gauge.builder("mainstay.memory.low", memory, m -> m.isLow() ? 1 : 0)
                 .description("whether publishers wait because memory is short")
                 .register(meters);
         Gauge.builder("mainstay.memory.live", memory, MemoryAlarm::usedBytes)
@@ -184,11 +184,11 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .register(meters);
     }
 
-    void tracing(Tracing tracing) {
-        FunctionCounter.builder("mainstay.traces.sent", tracing, Tracing::sent)
+    void registerTracing(NodeTracing tracing) {
+        FunctionCounter.builder("mainstay.traces.sent", tracing, NodeTracing::sent)
                 .description("spans that the collector has taken")
                 .register(meters);
-        FunctionCounter.builder("mainstay.traces.lost", tracing, Tracing::lost)
+        FunctionCounter.builder("mainstay.traces.lost", tracing, NodeTracing::lost)
                 .description(
                         "spans that the collector has not taken or that were too many under way")
                 .register(meters);

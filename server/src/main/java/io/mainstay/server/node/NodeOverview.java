@@ -23,7 +23,7 @@ final class NodeOverview {
     private final List<Domain> domains;
     private final Supplier<Map<String, String>> addresses;
     private final Supplier<Map<String, Object>> health;
-    private final LongSupplier neededBytes;
+    private final LongSupplier liveBytes;
     private final Clock clock;
     private final long startedNanos;
 
@@ -38,21 +38,21 @@ final class NodeOverview {
             List<Domain> domains,
             Supplier<Map<String, String>> addresses,
             Supplier<Map<String, Object>> health,
-            LongSupplier neededBytes,
+            LongSupplier liveBytes,
             Clock clock) {
         this.nodeId = nodeId;
         this.build = build;
         this.groups = groups;
         this.journal = journal;
         this.health = health;
-        this.neededBytes = neededBytes;
+        this.liveBytes = liveBytes;
         this.domains = domains;
         this.addresses = addresses;
         this.clock = clock;
         this.startedNanos = clock.nanoTime();
     }
 
-    Map<String, Object> now() {
+    Map<String, Object> report() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("node", nodeId);
         fields.put("version", build.version());
@@ -65,7 +65,7 @@ final class NodeOverview {
                 "memory",
                 Map.of(
                         "neededBytes",
-                        neededBytes.getAsLong(),
+                        liveBytes.getAsLong(),
                         "heapUsedBytes",
                         runtime.totalMemory() - runtime.freeMemory(),
                         "heapMaxBytes",
@@ -75,9 +75,9 @@ final class NodeOverview {
         groups.hosted().forEach(group -> states.add(group.status()));
         fields.put("groups", states);
         for (Domain domain : domains) {
-            Map<String, Object> its = domain.overview();
-            if (!its.isEmpty()) {
-                fields.put(domain.name(), its);
+            Map<String, Object> domainOverview = domain.overview();
+            if (!domainOverview.isEmpty()) {
+                fields.put(domain.name(), domainOverview);
             }
         }
         return fields;

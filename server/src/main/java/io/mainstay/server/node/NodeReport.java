@@ -16,40 +16,40 @@ import java.util.TreeMap;
 /// @param writtenBytes of entries of each raft group since the node started, by the group's id; empty from a node of an earlier release
 /// @param room what it has for copies of queues
 record NodeReport(
-        List<GroupFacts> groups, long wallMs, Map<Integer, Long> writtenBytes, Room room) {
+        List<RaftGroupReport> groups, long wallMs, Map<Integer, Long> writtenBytes, NodeCapacity capacity) {
 
-    static NodeReport of(RaftGroups groups, long wallMs, Room room) {
+    static NodeReport of(RaftGroups groups, long wallMs, NodeCapacity capacity) {
         Map<Integer, Long> bytes = new TreeMap<>();
         for (RaftGroup group : groups.hosted()) {
             bytes.put(group.id(), group.status().appendedBytes());
         }
-        return new NodeReport(GroupFacts.of(groups), wallMs, bytes, room);
+        return new NodeReport(RaftGroupReport.of(groups), wallMs, bytes, capacity);
     }
 
     ByteBuffer write() {
         FieldWriter out = new FieldWriter(1_000);
-        GroupFacts.write(groups, out);
+        RaftGroupReport.write(groups, out);
         out.number(wallMs).number(writtenBytes.size());
         writtenBytes.forEach((group, bytes) -> out.number(group).number(bytes));
-        room.write(out);
+        capacity.write(out);
         return out.finish();
     }
 
-    static NodeReport read(ByteBuffer answer) {
-        FieldReader in = new FieldReader(answer);
-        List<GroupFacts> groups = GroupFacts.read(in);
+    static NodeReport read(ByteBuffer response) {
+        FieldReader in = new FieldReader(response);
+        List<RaftGroupReport> groups = RaftGroupReport.read(in);
         long wallMs = in.hasMore() ? in.number() : 0;
         Map<Integer, Long> bytes = new TreeMap<>();
-        for (int left = in.hasMore() ? in.count(2) : 0; left > 0; left--) {
+        for (int remaining = in.hasMore() ? in.count(2) : 0; remaining > 0; remaining--) {
             bytes.put((int) in.number(), in.number());
         }
-        return new NodeReport(groups, wallMs, bytes, in.hasMore() ? Room.read(in) : Room.UNKNOWN);
+        return new NodeReport(groups, wallMs, bytes, in.hasMore() ? NodeCapacity.read(in) : NodeCapacity.UNKNOWN);
     }
 
     /// How far its clock is ahead, if the answer was made halfway.
     ///
     /// @param askedMs when it was asked, and `answeredMs` when the answer came, by the clock of who asked
-    long clockMs(long askedMs, long answeredMs) {
-        return wallMs == 0 ? 0 : wallMs - (askedMs + answeredMs) / 2;
+    long clockOffsetMs(long requestMs, long responseMs) {
+        return wallMs == 0 ? 0 : wallMs - (requestMs + responseMs) / 2;
     }
 }

@@ -26,7 +26,7 @@ final class ProcessProbe {
         this.memory = memory;
     }
 
-    ProcessStats now() {
+    ProcessStats read() {
         long openFiles = -1;
         long maxFiles = -1;
         var system = ManagementFactory.getOperatingSystemMXBean();
@@ -43,7 +43,7 @@ final class ProcessProbe {
                         .mapToLong(collector -> Math.max(0, collector.getCollectionCount()))
                         .sum();
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-        JournalStats written = journal.stats();
+        JournalStats journalStats = journal.stats();
         return new ProcessStats(
                 openFiles,
                 maxFiles,
@@ -51,10 +51,10 @@ final class ProcessProbe {
                 maxThreads,
                 waiting,
                 collections,
-                collected(heap),
-                written.end(),
-                written.syncs(),
-                written.syncNanos(),
+                collectedBytes(heap),
+                journalStats.end(),
+                journalStats.syncs(),
+                journalStats.syncNanos(),
                 new ProcessStats.Memory(
                         heap.getUsed(),
                         heap.getCommitted(),
@@ -64,7 +64,7 @@ final class ProcessProbe {
     }
 
     /// What was allocated and is in the heap no more.
-    private static long collected(MemoryUsage heap) {
+    private static long collectedBytes(MemoryUsage heap) {
         return ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
                 ? Math.max(0, threads.getTotalThreadAllocatedBytes() - heap.getUsed())
                 : -1;

@@ -15,13 +15,13 @@ import java.util.function.BooleanSupplier;
 final class ResourceAlarm implements PublishAlarm, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResourceAlarm.class);
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     private final BooleanSupplier diskFull;
     private final BooleanSupplier quorumDiskFull;
     private final MemoryAlarm memory;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final Threads.Handle looking;
+    private final Threads.Handle task;
     private volatile boolean diskLow;
     private volatile boolean memoryLow;
     private volatile boolean quorumDiskLow;
@@ -37,30 +37,30 @@ final class ResourceAlarm implements PublishAlarm, AutoCloseable {
         this.diskFull = diskFull;
         this.memory = memory;
         this.diskLow = diskFull.getAsBoolean();
-        this.memoryLow = memory.low();
-        this.looking = threads.every("mainstay-alarms", LOOK, this::look);
+        this.memoryLow = memory.isLow();
+        this.task = threads.every("mainstay-alarms", CHECK_INTERVAL, this::check);
     }
 
-    private void look() {
-        boolean before = isBlocked();
+    private void check() {
+        boolean wasBlocked = isBlocked();
         boolean disk = diskFull.getAsBoolean();
         if (disk != diskLow) {
             LOG.warn(disk ? "The disk is low" : "The disk is no longer low");
             diskLow = disk;
         }
         quorumDiskLow = quorumDiskFull.getAsBoolean();
-        boolean low = memory.look();
+        boolean low = memory.check();
         if (low != memoryLow) {
-            LOG.warn("Memory is {}low: {}", low ? "" : "no longer ", memory.shown());
+            LOG.warn("Memory is {}low: {}", low ? "" : "no longer ", memory.describe());
             memoryLow = low;
         }
-        if (isBlocked() != before) {
-            LOG.warn(before ? "Publishers go on" : "Publishers are blocked: {}", reason());
+        if (isBlocked() != wasBlocked) {
+            LOG.warn(wasBlocked ? "Publishers go on" : "Publishers are blocked: {}", reason());
             listeners.forEach(Runnable::run);
         }
     }
 
-    boolean diskLow() {
+    boolean isDiskLow() {
         return diskLow;
     }
 
@@ -89,6 +89,6 @@ final class ResourceAlarm implements PublishAlarm, AutoCloseable {
 
     @Override
     public void close() {
-        looking.close();
+        task.close();
     }
 }

@@ -7,28 +7,28 @@ import java.util.concurrent.atomic.LongAdder;
 final class SpanBudget {
 
     private final int max;
-    private final AtomicInteger present = new AtomicInteger();
-    private final LongAdder refused = new LongAdder();
+    private final AtomicInteger pending = new AtomicInteger();
+    private final LongAdder rejected = new LongAdder();
 
     SpanBudget(int max) {
         this.max = max;
     }
 
     /// @return false if there are too many: that is counted
-    boolean take() {
-        if (present.incrementAndGet() <= max) {
+    boolean tryAcquire() {
+        if (pending.incrementAndGet() <= max) {
             return true;
         }
-        present.decrementAndGet();
-        refused.increment();
+        pending.decrementAndGet();
+        rejected.increment();
         return false;
     }
 
-    void giveBack(int spans) {
-        present.addAndGet(-spans);
+    void release(int spans) {
+        pending.addAndGet(-spans);
     }
 
-    long refused() {
-        return refused.sum();
+    long rejected() {
+        return rejected.sum();
     }
 }

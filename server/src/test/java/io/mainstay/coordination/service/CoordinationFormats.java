@@ -1,7 +1,7 @@
 package io.mainstay.coordination.service;
 
 import io.mainstay.kernel.question.RpcMethod;
-import io.mainstay.server.golden.Format;
+import io.mainstay.server.golden.GoldenFormat;
 
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -11,9 +11,9 @@ public final class CoordinationFormats {
 
     public static final RpcMethod<List<Long>, SessionHeartbeatResponse> HEARTBEATS = SessionHeartbeatResponse.rpcType(1);
 
-    public static final List<Format<?>> ALL =
+    public static final List<GoldenFormat<?>> ALL =
             List.of(
-                    Format.of(
+                    GoldenFormat.of(
                             "stored/cache-entry",
                             CacheEntry.class,
                             entry -> ByteBuffer.wrap(entry.encode()),

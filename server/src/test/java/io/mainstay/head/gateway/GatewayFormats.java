@@ -2,7 +2,7 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.http.HeaderFields;
-import io.mainstay.server.golden.Format;
+import io.mainstay.server.golden.GoldenFormat;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,14 +18,14 @@ public final class GatewayFormats {
     /// @param status 0 while the first request has no response
     record IdempotencyEntry(String fingerprint, int status, List<Header> headers, byte[] body) {}
 
-    public static final List<Format<?>> ALL =
+    public static final List<GoldenFormat<?>> ALL =
             List.of(
-                    Format.of(
+                    GoldenFormat.of(
                             "stored/gateway-bucket",
                             ZnodeTokenBucketStore.Bucket.class,
                             bucket -> ByteBuffer.wrap(bucket.bytes()),
                             bytes -> ZnodeTokenBucketStore.Bucket.of(bytes.array())),
-                    Format.of(
+                    GoldenFormat.of(
                                     "stored/gateway-idempotency",
                                     IdempotencyEntry.class,
                                     GatewayFormats::encode,
@@ -46,15 +46,15 @@ public final class GatewayFormats {
     private static ByteBuffer encode(IdempotencyEntry entry) {
         HeaderFields fields = new HeaderFields();
         entry.headers.forEach(header -> fields.add(header.name, header.value));
-        DirectResponse answer = entry.status == 0 ? null : new DirectResponse(entry.status, fields, entry.body);
-        return ByteBuffer.wrap(new ZnodeIdempotencyStore.Entry(entry.fingerprint, answer).bytes());
+        DirectResponse response = entry.status == 0 ? null : new DirectResponse(entry.status, fields, entry.body);
+        return ByteBuffer.wrap(new ZnodeIdempotencyStore.Entry(entry.fingerprint, response).bytes());
     }
 
     private static IdempotencyEntry decode(ByteBuffer bytes) {
         ZnodeIdempotencyStore.Entry entry = ZnodeIdempotencyStore.Entry.of(bytes.array());
-        DirectResponse answer = entry.response() == null ? DirectResponse.of(0) : entry.response();
+        DirectResponse response = entry.response() == null ? DirectResponse.of(0) : entry.response();
         List<Header> headers = new ArrayList<>();
-        answer.fields().forEach((name, value) -> headers.add(new Header(name, value)));
-        return new IdempotencyEntry(entry.fingerprint(), answer.status(), headers, answer.body());
+        response.fields().forEach((name, value) -> headers.add(new Header(name, value)));
+        return new IdempotencyEntry(entry.fingerprint(), response.status(), headers, response.body());
     }
 }

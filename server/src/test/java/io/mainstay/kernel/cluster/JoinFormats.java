@@ -2,7 +2,7 @@ package io.mainstay.kernel.cluster;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.kernel.peer.PeerKeys;
-import io.mainstay.server.golden.Format;
+import io.mainstay.server.golden.GoldenFormat;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,42 +21,42 @@ public final class JoinFormats {
 
     private JoinFormats() {}
 
-    public static List<Format<?>> all() throws GeneralSecurityException, IOException {
+    public static List<GoldenFormat<?>> all() throws GeneralSecurityException, IOException {
         SharedSecret secret = SharedSecret.of(SECRET);
         PeerKeys keys =
                 ClusterCa.create("golden", Instant.EPOCH).issueKeys("golden", 2, Instant.EPOCH);
         return List.of(
-                Format.of(
+                GoldenFormat.of(
                         "peer/discovery-request",
                         byte[].class,
                         SeedStatus::encodeRequest,
                         JoinFormats::nonce),
-                Format.of(
+                GoldenFormat.of(
                         "peer/discovery-response",
                         SeedStatus.class,
                         greeting -> greeting.encodeResponse(secret, NONCE, FINGERPRINT),
                         bytes -> SeedStatus.decodeResponse(bytes, secret, NONCE, FINGERPRINT)),
-                Format.of(
+                GoldenFormat.of(
                         "peer/join-request",
                         JoinRequest.class,
                         JoinRequest::encode,
                         JoinRequest::decode),
-                Format.of(
+                GoldenFormat.of(
                         "peer/removal-request",
                         String.class,
                         MembershipCheck::encodeRequest,
                         JoinFormats::directoryId),
-                Format.of(
+                GoldenFormat.of(
                         "peer/removal-response",
                         Removal.class,
                         JoinFormats::encode,
                         bytes -> new Removal(new FieldReader(bytes).flag())),
-                Format.of(
+                GoldenFormat.of(
                         "peer/trusted-cas-response",
                         TrustedCas.class,
                         cas -> CaRotation.encodeTrusted(cas.names()),
                         bytes -> new TrustedCas(CaRotation.decodeTrusted(bytes))),
-                Format.of(
+                GoldenFormat.of(
                                 "peer/join-response",
                                 JoinResponse.class,
                                 JoinResponse::encode,

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.server.golden.Format;
+import io.mainstay.server.golden.GoldenFormat;
 
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -8,14 +8,14 @@ import java.util.List;
 /// The log entries and frames of large commands, for the golden-byte tests.
 public final class LargeCommandFormats {
 
-    public static final List<Format<?>> ALL =
+    public static final List<GoldenFormat<?>> ALL =
             List.of(
-                    Format.of(
+                    GoldenFormat.of(
                             "stored/large-command-entry",
                             LargeEntry.class,
                             LargeCommandFormats::encode,
                             LargeCommandFormats::entry),
-                    Format.of(
+                    GoldenFormat.of(
                             "peer/large-proposal-frame",
                             LargeFrame.class,
                             LargeCommandFormats::encode,
@@ -56,7 +56,7 @@ public final class LargeCommandFormats {
         long timeMs = LogEntryCodec.timeMs(bytes);
         boolean isBody = LogEntryCodec.hasStoredPayload(bytes);
         int position = LogEntryCodec.payloadPosition(bytes);
-        ByteBuffer rest = behind(bytes, LogEntryCodec.HEADER_BYTES);
+        ByteBuffer rest = skip(bytes, LogEntryCodec.HEADER_BYTES);
         return LogEntryCodec.isLast(bytes)
                 ? new Last(
                         timeMs,
@@ -64,11 +64,11 @@ public final class LargeCommandFormats {
                         position,
                         LogEntryCodec.origin(bytes),
                         LogEntryCodec.proposalNumber(bytes),
-                        behind(rest, Proposal.COMMAND_HEADER_BYTES))
+                        skip(rest, Proposal.COMMAND_HEADER_BYTES))
                 : new Chunk(timeMs, isBody, position, rest);
     }
 
-    private static ByteBuffer behind(ByteBuffer bytes, int skipped) {
+    private static ByteBuffer skip(ByteBuffer bytes, int skipped) {
         return bytes.slice(bytes.position() + skipped, bytes.remaining() - skipped);
     }
 
@@ -109,6 +109,6 @@ public final class LargeCommandFormats {
                 chunk.isStored(),
                 chunk.position(),
                 chunk.bytes(),
-                behind(sent.commands(), Proposal.COMMAND_HEADER_BYTES));
+                skip(sent.commands(), Proposal.COMMAND_HEADER_BYTES));
     }
 }

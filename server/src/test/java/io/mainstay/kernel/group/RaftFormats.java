@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.server.golden.Format;
+import io.mainstay.server.golden.GoldenFormat;
 
 import org.apache.kafka.common.message.VoteRequestData;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -15,19 +15,19 @@ public final class RaftFormats {
     /// Classes whose `byte` constants are kinds of frames.
     public static final List<Class<?>> WITH_KINDS = List.of(RaftFrame.class, SnapshotServer.class);
 
-    public static final List<Format<?>> ALL =
+    public static final List<GoldenFormat<?>> ALL =
             List.of(
-                    Format.of(
+                    GoldenFormat.of(
                             "peer/raft-frame",
-                            RaftFrame.class,
+                            FrameSample.class,
                             RaftFormats::encode,
                             RaftFormats::frame),
-                    Format.of(
+                    GoldenFormat.of(
                             "peer/snapshot-request",
                             SnapshotRequest.class,
                             RaftFormats::encode,
                             RaftFormats::snapshotRequest),
-                    Format.of(
+                    GoldenFormat.of(
                             "stored/log-entry",
                             LogEntry.class,
                             RaftFormats::encode,
@@ -40,29 +40,29 @@ public final class RaftFormats {
 
     private record Header(int group, int correlationId, long incarnation) {}
 
-    private sealed interface RaftFrame {
+    private sealed interface FrameSample {
         Header header();
     }
 
     /// Stands for all of the engine's messages, whose bodies are Kafka's own format.
-    private record Vote(Header header, String cluster) implements RaftFrame {}
+    private record Vote(Header header, String cluster) implements FrameSample {}
 
-    private record ReadRequest(Header header, int term) implements RaftFrame {}
+    private record ReadRequest(Header header, int term) implements FrameSample {}
 
-    private record ReadResponse(Header header, boolean leads) implements RaftFrame {}
+    private record ReadResponse(Header header, boolean leads) implements FrameSample {}
 
     private record Forward(
             Header header, long number, long lowest, boolean freeing, ByteBuffer command)
-            implements RaftFrame {}
+            implements FrameSample {}
 
     private record Rejection(Header header, long number, ProposalOutcome.Rejected refused)
-            implements RaftFrame {}
+            implements FrameSample {}
 
-    private record IndexRequest(Header header) implements RaftFrame {}
+    private record IndexRequest(Header header) implements FrameSample {}
 
-    private record IndexResponse(Header header, long index) implements RaftFrame {}
+    private record IndexResponse(Header header, long index) implements FrameSample {}
 
-    private static ByteBuffer encode(RaftFrame value) {
+    private static ByteBuffer encode(FrameSample value) {
         int group = value.header().group();
         int id = value.header().correlationId();
         long incarnation = value.header().incarnation();
@@ -93,7 +93,7 @@ public final class RaftFormats {
         };
     }
 
-    private static RaftFrame frame(ByteBuffer bytes) {
+    private static FrameSample frame(ByteBuffer bytes) {
         RaftFrame frame = RaftFrame.decode(bytes);
         Header header = new Header(frame.group(), frame.correlationId(), frame.incarnation());
         ByteBuffer body = frame.body();

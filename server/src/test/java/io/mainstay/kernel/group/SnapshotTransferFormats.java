@@ -1,7 +1,7 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.common.FieldReader;
-import io.mainstay.server.golden.Format;
+import io.mainstay.server.golden.GoldenFormat;
 
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
@@ -15,24 +15,24 @@ import java.util.Map;
 /// [RaftFormats] has the requests for the length and for a repair. A piece of a file is sent as is.
 public final class SnapshotTransferFormats {
 
-    public static final List<Format<?>> ALL =
+    public static final List<GoldenFormat<?>> ALL =
             List.of(
-                    Format.of(
+                    GoldenFormat.of(
                             "peer/snapshot-transfer-request",
                             Request.class,
                             SnapshotTransferFormats::encode,
                             SnapshotTransferFormats::request),
-                    Format.of(
+                    GoldenFormat.of(
                             "peer/snapshot-length-response",
                             Long.class,
                             SnapshotServer::lengthResponse,
                             bytes -> bytes.hasRemaining() ? bytes.getLong() : -1L),
-                    Format.of(
+                    GoldenFormat.of(
                             "peer/snapshot-files-response",
                             FileList.class,
                             list -> SnapshotServer.encodeList(list.sizes()),
                             bytes -> new FileList(SnapshotServer.decodeList(bytes))),
-                    Format.of(
+                    GoldenFormat.of(
                                     "peer/snapshot-bodies-response",
                                     Block.class,
                                     SnapshotTransferFormats::encode,

@@ -2,7 +2,7 @@ package io.mainstay.kernel.peer;
 
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
-import io.mainstay.server.golden.Format;
+import io.mainstay.server.golden.GoldenFormat;
 import io.mainstay.server.golden.RecordingCalls;
 
 import java.io.IOException;
@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicReference;
 /// The calls of [PeerFiles], for the golden-byte tests.
 public final class PeerFileFormats {
 
-    public static final List<Format<?>> ALL =
+    public static final List<GoldenFormat<?>> ALL =
             List.of(
-                    Format.of(
+                    GoldenFormat.of(
                                     "peer/file-piece-request",
                                     PieceRequest.class,
                                     PeerFileFormats::encode,
@@ -26,7 +26,7 @@ public final class PeerFileFormats {
                                     List.of(
                                             new PieceRequest(
                                                     0, ByteBuffer.wrap(new byte[] {7, 8})))),
-                    Format.of(
+                    GoldenFormat.of(
                             "peer/file-piece-response",
                             byte[].class,
                             PeerFileFormats::encode,

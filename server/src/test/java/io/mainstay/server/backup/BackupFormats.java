@@ -1,25 +1,25 @@
 package io.mainstay.server.backup;
 
-import io.mainstay.server.golden.Format;
+import io.mainstay.server.golden.GoldenFormat;
 
 import java.util.List;
 
 /// The header of a journal record in a backup, for the golden-byte tests.
 public final class BackupFormats {
 
-    public static final List<Format<?>> ALL =
+    public static final List<GoldenFormat<?>> ALL =
             List.of(
-                    Format.of(
+                    GoldenFormat.of(
                             "stored/backup-record",
-                            RecordHead.class,
+                            BackupRecordHeader.class,
                             head ->
-                                    RecordHead.encode(
+                                    BackupRecordHeader.encode(
                                             head.type(),
                                             head.group(),
                                             head.baseOffset(),
                                             head.lastOffset(),
                                             head.epoch()),
-                            RecordHead::decode));
+                            BackupRecordHeader::decode));
 
     private BackupFormats() {}
 }

@@ -2,7 +2,7 @@ package io.mainstay.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.server.command.Finding.Level;
+import io.mainstay.server.command.DoctorFinding.Level;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.config.NodeConfig;
 
@@ -25,7 +25,7 @@ class DoctorTest {
         return ConfigLoader.load(null, flags, Map.of());
     }
 
-    private static void says(Finding finding, String id, Level level) {
+    private static void assertFinding(DoctorFinding finding, String id, Level level) {
         assertThat(finding.id()).isEqualTo(id);
         assertThat(finding.level()).as(finding.cause()).isEqualTo(level);
         assertThat(finding.cause()).isNotBlank();
@@ -33,68 +33,68 @@ class DoctorTest {
     }
 
     @Test
-    void theMachineIsJudged() {
-        says(MachineChecks.jdk(21), "jdk", Level.BAD);
-        says(MachineChecks.jdk(25), "jdk", Level.OK);
-        says(MachineChecks.heap(64 << 20), "heap", Level.WARN);
-        says(MachineChecks.processors(1), "processors", Level.WARN);
-        says(MachineChecks.clock(Instant.EPOCH), "clock", Level.BAD);
-        says(MachineChecks.encoding("ISO-8859-1"), "encoding", Level.WARN);
+    void machineIsChecked() {
+        assertFinding(MachineChecks.checkJdk(21), "jdk", Level.BAD);
+        assertFinding(MachineChecks.checkJdk(25), "jdk", Level.OK);
+        assertFinding(MachineChecks.checkHeap(64 << 20), "heap", Level.WARN);
+        assertFinding(MachineChecks.checkProcessors(1), "processors", Level.WARN);
+        assertFinding(MachineChecks.checkClock(Instant.EPOCH), "clock", Level.BAD);
+        assertFinding(MachineChecks.checkEncoding("ISO-8859-1"), "encoding", Level.WARN);
     }
 
     @Test
-    void theLimitOfOpenFilesIsRead() {
+    void openFileLimitIsParsed() {
         String line = "Max open files            %s                 524288               files\n";
-        says(MachineChecks.openFiles(line.formatted("1024")), "open-files", Level.WARN);
-        says(MachineChecks.openFiles(line.formatted("65536")), "open-files", Level.OK);
-        says(MachineChecks.openFiles(line.formatted("unlimited")), "open-files", Level.OK);
-        says(MachineChecks.openFiles(""), "open-files", Level.OK);
+        assertFinding(MachineChecks.checkOpenFiles(line.formatted("1024")), "open-files", Level.WARN);
+        assertFinding(MachineChecks.checkOpenFiles(line.formatted("65536")), "open-files", Level.OK);
+        assertFinding(MachineChecks.checkOpenFiles(line.formatted("unlimited")), "open-files", Level.OK);
+        assertFinding(MachineChecks.checkOpenFiles(""), "open-files", Level.OK);
     }
 
     @Test
-    void theDiskIsJudged(@TempDir Path folder) {
-        says(DiskChecks.space(100 << 20, 256 << 20, 64 << 20), "disk-space", Level.BAD);
-        says(DiskChecks.space(300 << 20, 256 << 20, 64 << 20), "disk-space", Level.WARN);
-        says(DiskChecks.sync(50), "disk-sync", Level.WARN);
-        Path missing = folder.resolve("missing");
-        says(DiskChecks.writable(missing, missing), "data-dir", Level.BAD);
-        assertThat(DiskChecks.all(missing, 0, 1 << 20)).hasSize(3);
-        assertThat(folder).isEmptyDirectory();
+    void diskIsChecked(@TempDir Path directory) {
+        assertFinding(DiskChecks.checkSpace(100 << 20, 256 << 20, 64 << 20), "disk-space", Level.BAD);
+        assertFinding(DiskChecks.checkSpace(300 << 20, 256 << 20, 64 << 20), "disk-space", Level.WARN);
+        assertFinding(DiskChecks.checkSyncLatency(50), "disk-sync", Level.WARN);
+        Path missing = directory.resolve("missing");
+        assertFinding(DiskChecks.checkWritable(missing, missing), "data-dir", Level.BAD);
+        assertThat(DiskChecks.checkAll(missing, 0, 1 << 20)).hasSize(3);
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test
-    void theConfigurationIsJudged() throws Exception {
+    void configurationIsChecked() throws Exception {
         NodeConfig open = config(Map.of("bind", "0.0.0.0", "http.enabled", "false"));
-        says(ConfigChecks.bind(open), "bind", Level.WARN);
-        says(ConfigChecks.tls(open, NOW), "tls", Level.WARN);
-        says(ConfigChecks.console(open), "admin", Level.WARN);
+        assertFinding(ConfigChecks.checkBind(open), "bind", Level.WARN);
+        assertFinding(ConfigChecks.checkTls(open, NOW), "tls", Level.WARN);
+        assertFinding(ConfigChecks.checkConsole(open), "admin", Level.WARN);
         NodeConfig noFile =
                 config(Map.of("tls.certificate", "/nowhere/c.pem", "tls.key", "/nowhere/k.pem"));
-        says(ConfigChecks.tls(noFile, NOW), "tls", Level.BAD);
+        assertFinding(ConfigChecks.checkTls(noFile, NOW), "tls", Level.BAD);
     }
 
     @Test
-    void aCertificateThatEndsSoonIsToldInTime() {
-        says(ConfigChecks.tlsEnd(NOW.minusSeconds(1), NOW), "tls", Level.BAD);
-        says(ConfigChecks.tlsEnd(NOW.plus(Duration.ofDays(13)), NOW), "tls", Level.WARN);
-        says(ConfigChecks.tlsEnd(NOW.plus(Duration.ofDays(15)), NOW), "tls", Level.OK);
+    void expiringCertificateIsReportedEarly() {
+        assertFinding(ConfigChecks.checkExpiry(NOW.minusSeconds(1), NOW), "tls", Level.BAD);
+        assertFinding(ConfigChecks.checkExpiry(NOW.plus(Duration.ofDays(13)), NOW), "tls", Level.WARN);
+        assertFinding(ConfigChecks.checkExpiry(NOW.plus(Duration.ofDays(15)), NOW), "tls", Level.OK);
     }
 
     @Test
-    void aTakenPortIsFound() throws Exception {
+    void portInUseIsReported() throws Exception {
         try (ServerSocket owner = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            says(
-                    ConfigChecks.port("http", "127.0.0.1", owner.getLocalPort()),
+            assertFinding(
+                    ConfigChecks.checkPort("http", "127.0.0.1", owner.getLocalPort()),
                     "port-http",
                     Level.WARN);
         }
-        says(ConfigChecks.port("http", "127.0.0.1", 0), "port-http", Level.OK);
+        assertFinding(ConfigChecks.checkPort("http", "127.0.0.1", 0), "port-http", Level.OK);
     }
 
     @Test
-    void thePortsOfAllHeadsThatListenAreLookedAt() throws Exception {
-        assertThat(ConfigChecks.all(config(Map.of()), NOW))
-                .extracting(Finding::id)
+    void portsOfAllEnabledHeadsAreChecked() throws Exception {
+        assertThat(ConfigChecks.checkAll(config(Map.of()), NOW))
+                .extracting(DoctorFinding::id)
                 .filteredOn(id -> id.startsWith("port-"))
                 .contains(
                         "port-http",

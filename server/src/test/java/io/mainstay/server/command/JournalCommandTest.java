@@ -27,8 +27,8 @@ class JournalCommandTest {
     }
 
     @Test
-    void aMissingDirectoryIsNotFoundAndNotMade(@TempDir Path folder) {
-        Path missing = folder.resolve("none");
+    void missingDirectoryIsReportedAndNotCreated(@TempDir Path directory) {
+        Path missing = directory.resolve("none");
 
         assertThat(run("verify", "--data", missing.toString())).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(err.toString()).contains("there is no data directory");
@@ -36,9 +36,9 @@ class JournalCommandTest {
     }
 
     @Test
-    void aDirectoryWithoutJournalIsIntact(@TempDir Path folder) {
-        assertThat(run("verify", "--data", folder.toString())).isZero();
-        assertThat(run("stats", "--data", folder.toString(), "-o", "json")).isZero();
+    void aDirectoryWithoutJournalIsIntact(@TempDir Path directory) {
+        assertThat(run("verify", "--data", directory.toString())).isZero();
+        assertThat(run("stats", "--data", directory.toString(), "-o", "json")).isZero();
         assertThat(out.toString()).contains("intact").contains("\"records\":0");
     }
 }

@@ -13,11 +13,11 @@ import java.util.Map;
 class ReadyFileTest {
 
     @Test
-    void holdsOneObjectOfAddressesAndNothingIsLeftBeside(@TempDir Path folder) throws IOException {
+    void writesOneJsonObjectAndLeavesNoTemporaryFile(@TempDir Path directory) throws IOException {
         Map<String, String> addresses = new LinkedHashMap<>();
         addresses.put("http", "http://127.0.0.1:8700");
         addresses.put("eureka", "http://127.0.0.1:8761");
-        Path file = folder.resolve("run").resolve("ready.json");
+        Path file = directory.resolve("run").resolve("ready.json");
 
         ReadyFile.write(file, addresses);
         ReadyFile.write(file, addresses);

@@ -21,7 +21,7 @@ class VersionCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"version", "--version", "-V"})
-    void versionAndCommitAreNamed(String argument) {
+    void versionAndCommitArePrinted(String argument) {
         StringWriter out = new StringWriter();
         int exit = Main.commandLine(config -> null).setOut(new PrintWriter(out)).execute(argument);
         assertThat(exit).isZero();
@@ -32,13 +32,13 @@ class VersionCommandTest {
     }
 
     @Test
-    void theVersionIsThatOfTheProject() throws IOException {
+    void versionMatchesTheProject() throws IOException {
         assertThat(Files.readString(Path.of("pom.xml")))
                 .contains("<version>" + VersionCommand.version() + "</version>");
     }
 
     @Test
-    void theNextVersionHasASectionOfTheChanges() throws IOException {
+    void nextVersionHasAChangelogSection() throws IOException {
         assertThat(Files.readString(Path.of("..", "CHANGELOG.md")))
                 .contains("\n## " + VersionCommand.version());
     }

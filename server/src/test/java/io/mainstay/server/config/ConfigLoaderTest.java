@@ -24,13 +24,13 @@ import java.util.Set;
 
 class ConfigLoaderTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private Path file(String yaml) throws IOException {
-        return Files.writeString(folder.resolve("mainstay.yaml"), yaml);
+        return Files.writeString(directory.resolve("mainstay.yaml"), yaml);
     }
 
-    private static ConfigException refused(Path file, Map<String, String> flags) {
+    private static ConfigException rejected(Path file, Map<String, String> flags) {
         return catchThrowableOfType(
                 ConfigException.class, () -> ConfigLoader.load(file, flags, Map.of()));
     }
@@ -39,15 +39,15 @@ class ConfigLoaderTest {
     void aDeeplyNestedFileIsRejected() throws Exception {
         Path yaml = file("bind: " + "[".repeat(20_000) + "]".repeat(20_000));
 
-        assertThat(refused(yaml, Map.of())).hasMessageContaining("50 levels");
+        assertThat(rejected(yaml, Map.of())).hasMessageContaining("50 levels");
     }
 
     @Test
-    void withoutAnythingTheDefaultsHold() throws Exception {
+    void defaultsApplyWithoutOverrides() throws Exception {
         NodeConfig config = ConfigLoader.load(null, Map.of(), Map.of());
 
         assertThat(config.bind()).isEqualTo("127.0.0.1");
-        assertThat(config.beyondLoopback()).isFalse();
+        assertThat(config.isExposed()).isFalse();
         assertThat(config.values().number("http.port")).isEqualTo(8700);
         assertThat(config.values().number("peer.port")).isEqualTo(7000);
         assertThat(config.journal().segmentBytes()).isEqualTo(64 << 20);
@@ -56,10 +56,10 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void flagGoesBeforeEnvironmentBeforeFileBeforeDefault() throws Exception {
+    void precedenceIsFlagEnvironmentFileDefault() throws Exception {
         Path yaml = file("http.port: 1\neureka:\n  port: 2\nkafka:\n  port: 3\n");
 
-        Configuration values =
+        ResolvedConfig values =
                 ConfigLoader.resolve(
                         yaml,
                         Map.of("http.port", "11"),
@@ -100,14 +100,14 @@ class ConfigLoaderTest {
                     backup.folder           | mainstay-data/backups | backup.folder is "mainstay-data/backups", which lies in the data directory: each backup would hold those before it; allowed: any other folder
                     eureka.port             | 8700     | http.port and eureka.port are both 8700; give one of them another port or turn it off
                     """)
-    void refusesWithKeyValueOriginAndWhatIsAllowed(String key, String value, String sentence) {
-        ConfigException refusal = refused(null, Map.of(key, value));
+    void rejectionNamesKeyValueOriginAndAllowedValues(String key, String value, String message) {
+        ConfigException rejection = rejected(null, Map.of(key, value));
 
-        assertThat(refusal).hasMessage("-X " + key + ": " + sentence);
+        assertThat(rejection).hasMessage("-X " + key + ": " + message);
     }
 
     @Test
-    void wordsMayBeInUpperCase() throws Exception {
+    void choicesAreCaseInsensitive() throws Exception {
         Path yaml = file("http.enabled: True\neureka.enabled: FALSE\nlog.level: INFO\n");
 
         NodeConfig config = ConfigLoader.load(yaml, Map.of(), Map.of());
@@ -118,32 +118,32 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void aKeyThatIsGivenTwiceIsRefused() throws IOException {
+    void duplicateKeyIsRejected() throws IOException {
         Path yaml = file("http.port: 1\nlog.level: info\nhttp:\n  port: 2\n");
 
-        assertThat(refused(yaml, Map.of()))
+        assertThat(rejected(yaml, Map.of()))
                 .hasMessage(yaml + ":4: http.port is given twice, in line 1 and here");
     }
 
     @Test
-    void aFileInAnotherEncodingIsNamed() throws IOException {
-        Path latin = folder.resolve("latin.yaml");
+    void nonUtf8FileIsReported() throws IOException {
+        Path latin = directory.resolve("latin.yaml");
         Files.write(latin, "http.port: 1\nnode.id: köln\n".getBytes(ISO_8859_1));
-        assertThat(refused(latin, Map.of()))
+        assertThat(rejected(latin, Map.of()))
                 .hasMessage(
                         latin
                                 + ":2: the configuration file is not in UTF-8: save it in that encoding");
 
-        Path utf16 = folder.resolve("utf16.yaml");
+        Path utf16 = directory.resolve("utf16.yaml");
         Files.write(utf16, "http.port: 1\n".getBytes(UTF_16LE));
-        assertThat(refused(utf16, Map.of()))
+        assertThat(rejected(utf16, Map.of()))
                 .hasMessage(
                         utf16
                                 + ": the configuration file is not in UTF-8: save it in that encoding");
     }
 
     @Test
-    void theMarkThatWindowsPutsInFrontIsNoPartOfAKey() throws Exception {
+    void byteOrderMarkIsIgnored() throws Exception {
         Path yaml = file("\uFEFFhttp.port: 1\r\nnode.id: köln\r\n");
 
         NodeConfig config = ConfigLoader.load(yaml, Map.of(), Map.of());
@@ -156,7 +156,7 @@ class ConfigLoaderTest {
     void reportsAllProblemsAtOnceWithTheirLines() throws IOException {
         Path yaml = file("http:\n  port: 99999\n  prt: 1\nlog:\n  level: loud\n");
 
-        assertThat(refused(yaml, Map.of()).getMessage().lines().toList())
+        assertThat(rejected(yaml, Map.of()).getMessage().lines().toList())
                 .containsExactly(
                         yaml + ":2: http.port is \"99999\", allowed: 0 to 65,535",
                         yaml + ":3: there is no setting http.prt. Did you mean http.port?",
@@ -166,27 +166,27 @@ class ConfigLoaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"[1]", "a: [", "a: *b", "just words"})
-    void aFileThatIsNoConfigurationIsRefused(String yaml) throws IOException {
-        assertThat(refused(file(yaml), Map.of()))
+    void malformedFileIsRejected(String yaml) throws IOException {
+        assertThat(rejected(file(yaml), Map.of()))
                 .hasMessageMatching("(?s).*mainstay.yaml:[12]: .+");
     }
 
     @Test
-    void aMissingFileIsNamed() {
-        assertThat(refused(folder.resolve("none.yaml"), Map.of()))
+    void missingFileIsReported() {
+        assertThat(rejected(directory.resolve("none.yaml"), Map.of()))
                 .hasMessage(
-                        folder.resolve("none.yaml") + ": the configuration file does not exist");
+                        directory.resolve("none.yaml") + ": the configuration file does not exist");
     }
 
     @Test
-    void aTagMakesNoObject() throws Exception {
+    void yamlTagInstantiatesNoObject() throws Exception {
         Path yaml = file("bind: !!javax.script.ScriptEngineManager \"10.0.0.1\"\n");
 
         assertThat(ConfigLoader.load(yaml, Map.of(), Map.of()).bind()).isEqualTo("10.0.0.1");
     }
 
     @Test
-    void tracesAreMadeForWhoeverNamesACollector() throws Exception {
+    void tracingIsEnabledByAnEndpoint() throws Exception {
         assertThat(ConfigLoader.load(null, Map.of(), Map.of()).traces()).isNull();
 
         Path yaml = file("traces:\n  otlp-endpoint: http://[::1]:4318\n  sample-ratio: 0.01\n");
@@ -213,7 +213,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void anUnknownVariableIsRefusedButNotThoseOfOthers() {
+    void unknownVariableIsRejectedAndForeignOnesAreIgnored() {
         Map<String, String> environment =
                 Map.of(
                         "MAINSTAY_HTTP_PROT", "1",
@@ -221,12 +221,12 @@ class ConfigLoaderTest {
                         "MAINSTAY_PORT", "tcp://10.0.0.1:8700",
                         "MAINSTAY_SERVICE_HOST", "10.0.0.1",
                         "PATH", "/bin");
-        ConfigException refusal =
+        ConfigException rejection =
                 catchThrowableOfType(
                         ConfigException.class,
                         () -> ConfigLoader.load(null, Map.of(), environment));
 
-        assertThat(refusal)
+        assertThat(rejection)
                 .hasMessage(
                         "environment variable MAINSTAY_HTTP_PROT: there is no setting MAINSTAY_HTTP_PROT. Did you mean MAINSTAY_HTTP_PORT?");
     }
@@ -234,7 +234,7 @@ class ConfigLoaderTest {
     @Test
     void everyDefaultIsAllowedAndEveryKeyHasItsOwnVariable() {
         Set<String> variables = new HashSet<>();
-        for (Setting setting : Settings.mainstay().all()) {
+        for (Setting setting : SettingsCatalog.mainstay().all()) {
             assertThat(setting.validate(setting.defaultValue())).as(setting.key()).isEmpty();
             assertThat(variables.add(setting.environmentName())).as(setting.key()).isTrue();
             assertThat(setting.description()).as(setting.key()).endsWith(".");

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 /// CONTRIBUTING.md explains how to add samples for a new format.
 class GoldenBytesTest {
 
-    private static List<Format<?>> formats() throws Exception {
-        List<Format<?>> all = new ArrayList<>(PeerCatalog.all());
+    private static List<GoldenFormat<?>> formats() throws Exception {
+        List<GoldenFormat<?>> all = new ArrayList<>(PeerCatalog.all());
         MachineCatalog.ALL.forEach(machine -> all.add(machine.commands()));
         return all;
     }
@@ -39,36 +39,36 @@ class GoldenBytesTest {
         return formats().stream().map(format -> dynamicTest(format.name(), () -> check(format)));
     }
 
-    private static <T> void check(Format<T> format) throws Exception {
-        Set<String> missing = Descriptions.features(format.type(), format.exempt());
+    private static <T> void check(GoldenFormat<T> format) throws Exception {
+        Set<String> missing = ValueDescriber.features(format.type(), format.exempt());
         Set<String> failures = Set.of();
-        Sample.read(format.name())
-                .forEach(old -> missing.removeAll(Descriptions.features(old.value())));
-        if (Sample.RECORDING && (!missing.isEmpty() || Sample.read(format.name()).isEmpty())) {
-            failures = Recorder.recordValues(format);
+        GoldenSample.read(format.name())
+                .forEach(old -> missing.removeAll(ValueDescriber.features(old.value())));
+        if (GoldenSample.RECORDING && (!missing.isEmpty() || GoldenSample.read(format.name()).isEmpty())) {
+            failures = SampleRecorder.recordValues(format);
         }
-        List<Sample> samples = Sample.read(format.name());
-        for (Sample sample : samples) {
+        List<GoldenSample> samples = GoldenSample.read(format.name());
+        for (GoldenSample sample : samples) {
             T value = format.decoder().decode(sample.version(), sample.bytes());
-            JsonNode decoded = Descriptions.of(value);
-            assertThat(Descriptions.matches(sample.value(), decoded))
+            JsonNode decoded = ValueDescriber.of(value);
+            assertThat(ValueDescriber.matches(sample.value(), decoded))
                     .as(
                             "%s: %s was %s and is now %s",
                             format.name(), sample.hex(), sample.value(), decoded)
                     .isTrue();
-            assertThat(Sample.hex(format.encoder().encode(value)))
+            assertThat(GoldenSample.hex(format.encoder().encode(value)))
                     .as("%s: bytes of %s", format.name(), decoded)
                     .isEqualTo(sample.hex());
             assertThat(format.version().applyAsInt(value))
                     .as("%s: format level of %s", format.name(), decoded)
                     .isEqualTo(sample.version());
-            missing.removeAll(Descriptions.features(sample.value()));
+            missing.removeAll(ValueDescriber.features(sample.value()));
         }
         assertThat(missing)
-                .as("%s lacks samples: %s %s", format.name(), Sample.HOW_TO_RECORD, failures)
+                .as("%s lacks samples: %s %s", format.name(), GoldenSample.HOW_TO_RECORD, failures)
                 .isEmpty();
         assertThat(samples)
-                .as("%s has no samples: %s %s", format.name(), Sample.HOW_TO_RECORD, failures)
+                .as("%s has no samples: %s %s", format.name(), GoldenSample.HOW_TO_RECORD, failures)
                 .isNotEmpty();
     }
 
@@ -78,12 +78,12 @@ class GoldenBytesTest {
                 .map(machine -> dynamicTest(machine.snapshots(), () -> check(machine)));
     }
 
-    private static void check(Machine<?> machine) throws IOException {
-        if (Sample.RECORDING) {
-            Recorder.recordSnapshots(machine);
+    private static void check(GoldenMachine<?> machine) throws IOException {
+        if (GoldenSample.RECORDING) {
+            SampleRecorder.recordSnapshots(machine);
         }
-        List<Sample> samples = Sample.read(machine.snapshots());
-        for (Sample sample : samples) {
+        List<GoldenSample> samples = GoldenSample.read(machine.snapshots());
+        for (GoldenSample sample : samples) {
             StateMachine<?, ?> restored = machine.factory().get();
             restored.restore(sample.version(), sample.bytes());
             restored.publish(sample.value().size());
@@ -93,30 +93,30 @@ class GoldenBytesTest {
             assertThat(List.of(restored.writtenVersion(), replayed.writtenVersion()))
                     .as("%s: the oldest version that holds the state", machine.snapshots())
                     .containsOnly(sample.version());
-            assertThat(Machine.snapshot(restored))
+            assertThat(GoldenMachine.snapshot(restored))
                     .as("%s: version %d after a restore", machine.snapshots(), sample.version())
                     .isEqualTo(sample.hex());
-            assertThat(Machine.snapshot(replayed))
+            assertThat(GoldenMachine.snapshot(replayed))
                     .as("%s: version %d after a replay", machine.snapshots(), sample.version())
                     .isEqualTo(sample.hex());
             assertThat(restored.digest()).isEqualTo(replayed.digest());
-            assertThat(sample.hex()).isNotEqualTo(Machine.snapshot(machine.factory().get()));
+            assertThat(sample.hex()).isNotEqualTo(GoldenMachine.snapshot(machine.factory().get()));
         }
         StateMachine<?, ?> empty = machine.factory().get();
-        assertThat(samples.stream().map(Sample::version))
-                .as("%s lacks a version: %s", machine.snapshots(), Sample.HOW_TO_RECORD)
+        assertThat(samples.stream().map(GoldenSample::version))
+                .as("%s lacks a version: %s", machine.snapshots(), GoldenSample.HOW_TO_RECORD)
                 .contains(empty.writtenVersion(), empty.snapshotVersion());
     }
 
     @Test
     void storedNumbersKeepTheirMeaning() throws Exception {
         List<String> present = StableNumbers.present();
-        if (Sample.RECORDING) {
+        if (GoldenSample.RECORDING) {
             StableNumbers.append(present);
         }
         List<String> recorded = StableNumbers.recorded();
         assertThat(present).as("a recorded number never changes").containsAll(recorded);
-        assertThat(recorded).as(Sample.HOW_TO_RECORD).containsAll(present);
+        assertThat(recorded).as(GoldenSample.HOW_TO_RECORD).containsAll(present);
         assertThat(present.stream().map(line -> line.replaceFirst(" \\w+$", "")))
                 .as("two constants of one type with the same number")
                 .doesNotHaveDuplicates();
@@ -124,7 +124,7 @@ class GoldenBytesTest {
 
     @Test
     void everyStateMachineIsInTheCatalog() {
-        assertThat(MachineCatalog.ALL.stream().map(Machine::id))
+        assertThat(MachineCatalog.ALL.stream().map(GoldenMachine::id))
                 .as("the machines of MachineCatalog")
                 .containsExactlyInAnyOrderElementsOf(
                         EnumSet.complementOf(EnumSet.of(MachineId.PROBE)));
@@ -132,7 +132,7 @@ class GoldenBytesTest {
 
     @Test
     void everyCallBetweenNodesIsInTheCatalog() throws Exception {
-        List<String> names = formats().stream().map(Format::name).toList();
+        List<String> names = formats().stream().map(GoldenFormat::name).toList();
         assertThat(names).doesNotHaveDuplicates();
         for (Field number : RpcMethod.Numbers.class.getFields()) {
             assertThat(names)
@@ -146,10 +146,10 @@ class GoldenBytesTest {
         List<String> checked = new ArrayList<>(List.of(StableNumbers.FILE));
         formats().forEach(format -> checked.add(format.name() + ".jsonl"));
         MachineCatalog.ALL.forEach(machine -> checked.add(machine.snapshots() + ".jsonl"));
-        try (Stream<Path> files = Files.walk(Sample.DIRECTORY)) {
+        try (Stream<Path> files = Files.walk(GoldenSample.DIRECTORY)) {
             assertThat(
                             files.filter(Files::isRegularFile)
-                                    .map(Sample.DIRECTORY::relativize)
+                                    .map(GoldenSample.DIRECTORY::relativize)
                                     .map(Path::toString))
                     .isSubsetOf(checked);
         }

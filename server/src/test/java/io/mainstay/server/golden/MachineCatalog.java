@@ -62,49 +62,49 @@ import java.util.List;
 /// Every state machine, with the encoder and the format level that its service proposes with.
 final class MachineCatalog {
 
-    static final List<Machine<?>> ALL =
+    static final List<GoldenMachine<?>> ALL =
             List.of(
-                    Machine.of(
+                    GoldenMachine.of(
                             () -> new PlacementMachine(Placement.initial(2, 2)),
                             PlacementCommand.class,
                             PlacementCommand::encode,
                             _ -> PlacementCommand.LEVEL),
-                    Machine.of(
+                    GoldenMachine.of(
                             MembersMachine::new,
                             MemberCommand.class,
                             MemberCommand::encode,
                             MemberCommand::level),
-                    Machine.of(
+                    GoldenMachine.of(
                             AccessMachine::new,
                             AccessCommand.class,
                             AccessCommandCodec::encode,
                             _ -> AccessCommandCodec.VERSION),
-                    Machine.of(
+                    GoldenMachine.of(
                             () -> new RegistryMachine(_ -> {}),
                             RegistryCommand.class,
                             RegistryCommandCodec::encode,
                             _ -> RegistryCommandCodec.VERSION),
-                    Machine.of(
+                    GoldenMachine.of(
                             () -> new TopologyMachine(() -> new SlotMap(2)),
                             TopologyCommand.class,
                             TopologyCommandCodec::encode,
                             TopologyCommandCodec::levelOf),
-                    Machine.of(
+                    GoldenMachine.of(
                             QueueMachine::new,
                             QueueCommand.class,
                             PayloadCommands::encode,
                             QueueCommandCodec::version),
-                    Machine.of(
+                    GoldenMachine.of(
                             () -> new CoordinationMachine((_, _) -> {}),
                             CoordinationCommand.class,
                             CoordinationCommandCodec::encode,
                             CoordinationCommandCodec::levelOf),
-                    Machine.of(
+                    GoldenMachine.of(
                             GatewayMachine::new,
                             GatewayCommand.class,
                             GatewayCommandCodec::encode,
                             _ -> GatewayCommandCodec.LEVEL),
-                    Machine.of(
+                    GoldenMachine.of(
                                     () -> new TransactionMachine(new GlobalTransactionView(), _ -> {}),
                                     GlobalTransactionCommand.class,
                                     TransactionCommandCodec::encode,
@@ -120,62 +120,62 @@ final class MachineCatalog {
                                                             "",
                                                             "",
                                                             List.of())))),
-                    Machine.of(
+                    GoldenMachine.of(
                             RowLockMachine::new,
                             RowLockCommand.class,
                             RowLockCommand::encode,
                             _ -> RowLockCommand.LEVEL),
-                    Machine.of(
+                    GoldenMachine.of(
                             ScheduledJobMachine::new,
                             ScheduledJobCommand.class,
                             ScheduledJobCommand::encode,
                             _ -> ScheduledJobCommand.LEVEL),
-                    Machine.of(
+                    GoldenMachine.of(
                             MessageTopicMachine::new,
                             io.mainstay.transactions.topic.command.MessageTopicCommand.class,
                             io.mainstay.transactions.topic.command.MessageTopicCommand::encode,
                             _ -> io.mainstay.transactions.topic.command.MessageTopicCommand.LEVEL),
-                    Machine.of(
+                    GoldenMachine.of(
                             DiscrepancyMachine::new,
                             DiscrepancyCommand.class,
                             DiscrepancyCommand::encode,
                             _ -> DiscrepancyCommand.LEVEL),
-                    Machine.of(
+                    GoldenMachine.of(
                             () -> new TopicsMachine(() -> new SlotMap(2)),
                             TopicMetadataCommand.class,
                             TopicMetadataCommandCodec::encode,
                             TopicMetadataCommandCodec::level),
-                    Machine.of(
+                    GoldenMachine.of(
                             () -> new PartitionsMachine(BlockStore.NONE),
                             PartitionCommand.class,
                             PayloadCommands::encode,
                             PartitionCommandCodec::level),
-                    Machine.of(
+                    GoldenMachine.of(
                             ConsumerGroupsMachine::new,
                             ConsumerGroupCommand.class,
                             ConsumerGroupCommand::encode,
                             ConsumerGroupCommand::level),
-                    Machine.of(
+                    GoldenMachine.of(
                             ProducerTransactionsMachine::new,
                             io.mainstay.log.command.ProducerTransactionCommand.class,
                             io.mainstay.log.command.ProducerTransactionCommand::encode,
                             io.mainstay.log.command.ProducerTransactionCommand::level),
-                    Machine.of(
+                    GoldenMachine.of(
                             AclsMachine::new,
                             AclCommand.class,
                             AclCommand::encode,
                             _ -> AclCommand.LEVEL),
-                    Machine.of(
+                    GoldenMachine.of(
                             QuotasMachine::new,
                             QuotaCommand.class,
                             QuotaCommand::encode,
                             _ -> QuotaCommand.LEVEL),
-                    Machine.of(
+                    GoldenMachine.of(
                             SharesMachine::new,
                             ShareCommand.class,
                             ShareCommand::encode,
                             _ -> ShareCommand.LEVEL),
-                    Machine.of(
+                    GoldenMachine.of(
                             GroupSettingsMachine::new,
                             GroupSettingCommand.class,
                             GroupSettingCommand::encode,

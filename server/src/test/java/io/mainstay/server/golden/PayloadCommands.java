@@ -18,7 +18,7 @@ final class PayloadCommands {
 
     static ByteBuffer encode(QueueCommand command) {
         ByteBuffer out = ByteBuffer.allocate(MAX_BYTES);
-        ByteBuffer rest = Sample.bytes(ValueGenerator.MESSAGE);
+        ByteBuffer rest = GoldenSample.bytes(ValueGenerator.MESSAGE);
         switch (command) {
             case QueueCommand.Publish c ->
                     QueueCommandCodec.writePublishHeader(

@@ -29,8 +29,8 @@ final class PeerCatalog {
 
     private PeerCatalog() {}
 
-    static List<Format<?>> all() throws Exception {
-        List<Format<?>> all = new ArrayList<>();
+    static List<GoldenFormat<?>> all() throws Exception {
+        List<GoldenFormat<?>> all = new ArrayList<>();
         all.addAll(LinkFormats.ALL);
         all.addAll(PeerFileFormats.ALL);
         all.addAll(JoinFormats.all());
@@ -67,7 +67,7 @@ final class PeerCatalog {
         return "peer/call-" + number + "-request";
     }
 
-    private static <T> Format<T> format(String name, Type type, RpcMethod.Codec<T> form) {
-        return Format.generic(name, type, form::write, form::read);
+    private static <T> GoldenFormat<T> format(String name, Type type, RpcMethod.Codec<T> form) {
+        return GoldenFormat.generic(name, type, form::write, form::read);
     }
 }

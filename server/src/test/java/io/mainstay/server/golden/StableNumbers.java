@@ -20,7 +20,7 @@ final class StableNumbers {
 
     static final String FILE = "numbers.txt";
 
-    private static final Path PATH = Sample.DIRECTORY.resolve(FILE);
+    private static final Path PATH = GoldenSample.DIRECTORY.resolve(FILE);
 
     private StableNumbers() {}
 

@@ -108,7 +108,7 @@ final class ValueGenerator {
             case "UUID" -> new UUID(random.nextLong(), random.nextLong());
             case "ByteBuffer" -> ByteBuffer.wrap(new byte[] {1, 2, (byte) small});
             case "SlotMap" -> new SlotMap(1 + (int) small % 4);
-            case "StoredMessage" -> new StoredMessage(Sample.bytes(MESSAGE));
+            case "StoredMessage" -> new StoredMessage(GoldenSample.bytes(MESSAGE));
             default -> throw new UnsupportedOperationException("cannot generate a " + type);
         };
     }

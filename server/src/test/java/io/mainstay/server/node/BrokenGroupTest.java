@@ -16,7 +16,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
-import io.mainstay.server.backup.BackupMaker;
+import io.mainstay.server.backup.NodeBackupWriter;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,11 +40,11 @@ class BrokenGroupTest {
 
     @TempDir Path directory;
 
-    private static Coordination tree(Core core, int number) {
+    private static Coordination tree(NodeCore core, int number) {
         return Objects.requireNonNull(core.services().get(CoordinationTrees.class).tree(number));
     }
 
-    private static boolean creates(Core core, int tree, String path, int bytes) throws Exception {
+    private static boolean creates(NodeCore core, int tree, String path, int bytes) throws Exception {
         CompletableFuture<WriteOutcome> outcome = new CompletableFuture<>();
         ZnodeChange create =
                 new ZnodeChange.Create(
@@ -54,7 +54,7 @@ class BrokenGroupTest {
     }
 
     /// Commits a command of a kind that the machine does not have.
-    private static void poison(Core core, int group, MachineId machine) throws Exception {
+    private static void poison(NodeCore core, int group, MachineId machine) throws Exception {
         CompletableFuture<ProposalOutcome> outcome = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, outcome::complete);
         proposal.add(machine, FormatLevel.FIRST, ByteBuffer.wrap(new byte[] {127}));
@@ -64,14 +64,14 @@ class BrokenGroupTest {
 
     @Test
     void entriesThatCannotBeAppliedStopOnlyTheirGroups() throws Exception {
-        try (Cores first = new Cores(directory, Map.of())) {
-            Core core = first.start("a");
+        try (InProcessCluster first = new InProcessCluster(directory, Map.of())) {
+            NodeCore core = first.start("a");
             assertThat(creates(core, 2, "/before", 0)).isTrue();
             poison(core, GroupKind.SERVICES.id(1), MachineId.COORDINATION);
             poison(core, GroupKind.QUEUES.id(1), MachineId.QUEUES);
         }
-        try (Cores second = new Cores(directory, Map.of())) {
-            Core core = second.start("a");
+        try (InProcessCluster second = new InProcessCluster(directory, Map.of())) {
+            NodeCore core = second.start("a");
             assertThat(creates(core, 2, "/before/after", 0)).isTrue();
             assertThat(creates(core, 1, "/rejected", 0)).isFalse();
             assertThat(tree(core, 1).hasFailed()).isTrue();
@@ -83,8 +83,8 @@ class BrokenGroupTest {
     @Test
     void aCorruptSnapshotStopsOnlyItsGroupAndNothingIsDeleted() throws Exception {
         int group = GroupKind.SERVICES.id(1);
-        try (Cores first = new Cores(directory, Map.of())) {
-            Core core = first.start("a");
+        try (InProcessCluster first = new InProcessCluster(directory, Map.of())) {
+            NodeCore core = first.start("a");
             for (int i = 0; i < 20; i++) {
                 assertThat(creates(core, 1, "/n" + i, 900_000)).isTrue();
             }
@@ -102,12 +102,12 @@ class BrokenGroupTest {
         }
         byte[] intact = Files.readAllBytes(state);
         Files.write(state, new byte[100]);
-        try (Cores second = new Cores(directory, Map.of())) {
-            Core core = second.start("a");
+        try (InProcessCluster second = new InProcessCluster(directory, Map.of())) {
+            NodeCore core = second.start("a");
             assertThat(tree(core, 1).hasFailed()).isTrue();
             assertThat(creates(core, 2, "/served", 0)).isTrue();
             CompletableFuture<Void> backup = new CompletableFuture<>();
-            new BackupMaker(
+            new NodeBackupWriter(
                             directory.resolve("a"),
                             "a",
                             "0",
@@ -128,8 +128,8 @@ class BrokenGroupTest {
                     .hasMessageContaining(state.getFileName().toString());
         }
         Files.write(state, intact);
-        try (Cores third = new Cores(directory, Map.of())) {
-            Core core = third.start("a");
+        try (InProcessCluster third = new InProcessCluster(directory, Map.of())) {
+            NodeCore core = third.start("a");
             assertThat(tree(core, 1).tree().dataBytes()).isEqualTo(20 * 900_000L);
             assertThat(tree(core, 2).tree().find("/served")).isNotNull();
         }

@@ -1,21 +1,21 @@
 package io.mainstay.server.node;
 
 import io.mainstay.kernel.cluster.NodeVitals;
-import io.mainstay.server.golden.Format;
+import io.mainstay.server.golden.GoldenFormat;
 
 import java.util.List;
 
 /// The status that nodes report to each other, for the golden-byte tests.
 public final class NodeFormats {
 
-    public static final List<Format<?>> ALL =
+    public static final List<GoldenFormat<?>> ALL =
             List.of(
-                    Format.of(
+                    GoldenFormat.of(
                             "peer/node-report",
                             NodeReport.class,
                             NodeReport::write,
                             NodeReport::read),
-                    Format.of(
+                    GoldenFormat.of(
                             "peer/node-vitals",
                             NodeVitals.class,
                             NodeVitals::encode,

@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 class NodeHealthTest {
 
     @Test
-    void manyRaftGroupsThatAreDownAreOneSentence() {
-        assertThat(NodeHealth.down("meta", Role.FENCED, 0))
+    void severalDownRaftGroupsProduceOneMessage() {
+        assertThat(NodeHealth.groupsDown("meta", Role.FENCED, 0))
                 .isEqualTo(
                         "The raft group meta is out of service (FENCED): the services and queues in it take no changes");
-        assertThat(NodeHealth.down("meta", Role.FENCED, 17))
+        assertThat(NodeHealth.groupsDown("meta", Role.FENCED, 17))
                 .isEqualTo(
                         "The raft group meta is out of service (FENCED), and 17 more: the services and queues in them take no changes");
     }

@@ -18,7 +18,7 @@ import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.house.House;
+import io.mainstay.server.house.ServerModules;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,39 +46,39 @@ class QueuesFromAnyNodeTest {
 
     @TempDir Path directory;
 
-    private final Map<String, Core> nodes = new TreeMap<>();
+    private final Map<String, NodeCore> nodes = new TreeMap<>();
     private final ExecutorService eventLoop = Executors.newSingleThreadExecutor();
 
     @AfterEach
     void close() {
-        nodes.values().forEach(Core::close);
+        nodes.values().forEach(NodeCore::close);
         eventLoop.shutdown();
     }
 
-    private Core start(String name, Map<String, String> more) throws Exception {
+    private NodeCore start(String name, Map<String, String> more) throws Exception {
         Map<String, String> all = new HashMap<>(more);
         all.put("data.dir", directory.resolve(name).toString());
         all.put("node.id", name);
         all.put("journal.segment-bytes", "16MiB");
         all.put("peer.port", "0");
-        House.MAINSTAY.heads().stream()
+        ServerModules.MAINSTAY.heads().stream()
                 .flatMap(head -> head.ports().stream())
                 .forEach(port -> all.put(port.id() + ".enabled", "false"));
         NodeServices services = new NodeServices();
-        Core core = Core.open(ConfigLoader.load(null, all, Map.of()), services);
+        NodeCore core = NodeCore.open(ConfigLoader.load(null, all, Map.of()), services);
         nodes.put(name, core);
         core.domains().forEach(Domain::onListening);
         core.cluster().onStarted(Map.of());
         return core;
     }
 
-    private <T> T asked(Consumer<Consumer<T>> question) throws Exception {
+    private <T> T call(Consumer<Consumer<T>> request) throws Exception {
         CompletableFuture<T> told = new CompletableFuture<>();
-        eventLoop.execute(() -> question.accept(told::complete));
+        eventLoop.execute(() -> request.accept(told::complete));
         return told.get(60, TimeUnit.SECONDS);
     }
 
-    private static QueueView declare(Core at, String name, String owner) throws Exception {
+    private static QueueView declare(NodeCore at, String name, String owner) throws Exception {
         TopologyOutcome outcome =
                 at.services()
                         .get(Messaging.class)
@@ -89,13 +89,13 @@ class QueuesFromAnyNodeTest {
         return Objects.requireNonNull(((TopologyOutcome.Done) outcome).queue());
     }
 
-    private QueueSession session(Core at) {
+    private QueueSession session(NodeCore at) {
         return at.services().get(Messaging.class).openSession(eventLoop, "test");
     }
 
     private PublishOutcome publish(QueueSession session, QueueView queue, int number)
             throws Exception {
-        return asked(
+        return call(
                 told -> {
                     session.publish(
                             new ComposedMessage(
@@ -112,14 +112,14 @@ class QueuesFromAnyNodeTest {
                 });
     }
 
-    private int take(QueueSession session, QueueView queue) throws Exception {
-        GetOutcome got = asked(told -> session.get(queue, true, told));
+    private int consume(QueueSession session, QueueView queue) throws Exception {
+        GetOutcome got = call(told -> session.get(queue, true, told));
         assertThat(got).isInstanceOf(GetOutcome.Fetched.class);
         return ((GetOutcome.Fetched) got).delivery().message().body().get();
     }
 
     /// Direct ones, which have no queue: small, and larger than what nodes ask each other at once.
-    private void repliesReachOtherNodes(Core from, Core to) throws Exception {
+    private void repliesReachOtherNodes(NodeCore from, NodeCore to) throws Exception {
         BlockingQueue<StoredMessage> came = new LinkedBlockingQueue<>();
         DirectReplyForwarder there = to.services().get(Messaging.class).replyForwarder();
         there.registerReceiver(
@@ -135,8 +135,8 @@ class QueuesFromAnyNodeTest {
                     }
                 });
         DirectReplyForwarder here = from.services().get(Messaging.class).replyForwarder();
-        assertThat(this.<Boolean>asked(told -> here.checkConsumer(there.localNodeId(), "asker", told))).isTrue();
-        assertThat(this.<Boolean>asked(told -> here.checkConsumer(there.localNodeId(), "nobody", told))).isFalse();
+        assertThat(this.<Boolean>call(told -> here.checkConsumer(there.localNodeId(), "asker", told))).isTrue();
+        assertThat(this.<Boolean>call(told -> here.checkConsumer(there.localNodeId(), "nobody", told))).isFalse();
         for (int bodyBytes : new int[] {3, 2 << 20}) {
             byte[] none = {};
             ByteBuffer bytes = ByteBuffer.allocate(StoredMessage.bytes(none, none, 0, bodyBytes));
@@ -149,26 +149,26 @@ class QueuesFromAnyNodeTest {
     }
 
     @Test
-    void whatIsPublishedAtOneNodeIsTakenAtAnother() throws Exception {
-        Core one = start("one", Map.of());
+    void messagePublishedAtOneNodeIsConsumedAtAnother() throws Exception {
+        NodeCore one = start("one", Map.of());
         String own = new AdvertisedPeerAddress("", 0).withDefaultPort("127.0.0.1");
         for (String name : new String[] {"two", "three"}) {
             String token = one.cluster().invite(own).get(60, TimeUnit.SECONDS);
             start(name, Map.of("cluster.join", own, "cluster.token", token));
         }
-        Core two = nodes.get("two");
-        Core three = nodes.get("three");
+        NodeCore two = nodes.get("two");
+        NodeCore three = nodes.get("three");
         QueueView queue = declare(two, "orders", "");
         assertThat(publish(session(two), queue, 1)).isEqualTo(PublishOutcome.CONFIRMED);
         assertThat(publish(session(three), queue, 2)).isEqualTo(PublishOutcome.CONFIRMED);
         assertThat(publish(session(one), queue, 3)).isEqualTo(PublishOutcome.CONFIRMED);
-        assertThat(take(session(three), queue)).isEqualTo(1);
-        assertThat(take(session(one), queue)).isEqualTo(2);
-        assertThat(take(session(two), queue)).isEqualTo(3);
+        assertThat(consume(session(three), queue)).isEqualTo(1);
+        assertThat(consume(session(one), queue)).isEqualTo(2);
+        assertThat(consume(session(two), queue)).isEqualTo(3);
         // Lives at the node of its connection, and others may publish to it: replies do.
         QueueView replies = declare(three, "replies", "connection");
         assertThat(publish(session(two), replies, 4)).isEqualTo(PublishOutcome.CONFIRMED);
-        assertThat(take(session(three), replies)).isEqualTo(4);
+        assertThat(consume(session(three), replies)).isEqualTo(4);
         repliesReachOtherNodes(two, three);
         for (int i = 0; i < 50; i++) {
             String name = "told-" + i;

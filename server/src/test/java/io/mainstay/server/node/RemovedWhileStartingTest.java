@@ -8,7 +8,7 @@ import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.server.house.House;
+import io.mainstay.server.house.ServerModules;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +27,7 @@ class RemovedWhileStartingTest {
     @TempDir Path directory;
 
     /// Has its node taken out, and waits for what does not come.
-    private record Waiting(Core other) implements Domain {
+    private record Waiting(NodeCore other) implements Domain {
 
         @Override
         public String name() {
@@ -50,17 +50,17 @@ class RemovedWhileStartingTest {
     }
 
     @Test
-    void theStartEndsAndSaysWhy() throws Exception {
-        try (Cores nodes = new Cores(directory, Map.of())) {
-            Core one = nodes.start("one");
+    void startupFailsWithTheRemovalReason() throws Exception {
+        try (InProcessCluster nodes = new InProcessCluster(directory, Map.of())) {
+            NodeCore one = nodes.start("one");
             nodes.join("two", one);
-            Core three = nodes.join("three", one);
+            NodeCore three = nodes.join("three", one);
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> one.groups().meta().status().voters().size() == 3);
             three.close();
 
-            House house = House.MAINSTAY.with(context -> new Waiting(one));
-            assertThatThrownBy(() -> nodes.startAgain("three", house))
+            ServerModules house = ServerModules.MAINSTAY.with(context -> new Waiting(one));
+            assertThatThrownBy(() -> nodes.restart("three", house))
                     .isInstanceOf(NodeStartException.class)
                     .hasMessageContaining("was taken out of its cluster");
             assertThat(Thread.interrupted()).isFalse();

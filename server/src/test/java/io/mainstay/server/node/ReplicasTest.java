@@ -46,7 +46,7 @@ import java.util.stream.Stream;
 @Timeout(900)
 class ReplicasTest {
 
-    private static final Duration LONG = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     /// More than snapshots leave to the log, and more index than the heap keeps.
     private static final int MESSAGES = 20_000;
@@ -56,7 +56,7 @@ class ReplicasTest {
     @TempDir Path directory;
 
     private final ExecutorService eventLoop = Executors.newSingleThreadExecutor();
-    private Cores cores;
+    private InProcessCluster cores;
 
     @AfterEach
     void close() {
@@ -64,15 +64,15 @@ class ReplicasTest {
         eventLoop.shutdown();
     }
 
-    private static Messaging messaging(Core node) {
+    private static Messaging messaging(NodeCore node) {
         return node.services().get(Messaging.class);
     }
 
-    private static QueueView declare(Core node, String name) throws Exception {
+    private static QueueView declare(NodeCore node, String name) throws Exception {
         return declare(node, name, FieldTable.EMPTY);
     }
 
-    private static QueueView declare(Core node, String name, FieldTable arguments)
+    private static QueueView declare(NodeCore node, String name, FieldTable arguments)
             throws Exception {
         DeclareQueue wish = new DeclareQueue("/", name, true, false, "", arguments);
         Done done = (Done) messaging(node).topology().change(wish).get(60, TimeUnit.SECONDS);
@@ -86,7 +86,7 @@ class ReplicasTest {
         return body;
     }
 
-    private void publish(Core node, QueueView queue, int from, int to) throws Exception {
+    private void publish(NodeCore node, QueueView queue, int from, int to) throws Exception {
         QueueSession session = messaging(node).openSession(eventLoop, "publisher");
         CountDownLatch left = new CountDownLatch(to - from);
         AtomicInteger refused = new AtomicInteger();
@@ -112,20 +112,20 @@ class ReplicasTest {
                     }
                     session.flush();
                 });
-        assertThat(left.await(LONG.toSeconds(), TimeUnit.SECONDS))
+        assertThat(left.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .as(() -> left.getCount() + " answers are missing")
                 .isTrue();
         assertThat(refused).hasValue(0);
     }
 
     /// Takes everything; each message is what was published, in its order.
-    private void takeAll(Core node, QueueView queue) throws Exception {
-        take(MESSAGES, node, queue);
+    private void consumeAll(NodeCore node, QueueView queue) throws Exception {
+        consume(MESSAGES, node, queue);
     }
 
     /// A starved machine may elect another leader meanwhile. Acks that the old one had not
     /// replicated are lost then, so an earlier message may come again, marked as redelivered.
-    private void take(int messages, Core node, QueueView queue) throws Exception {
+    private void consume(int messages, NodeCore node, QueueView queue) throws Exception {
         QueueSession session = messaging(node).openSession(eventLoop, "consumer");
         int next = 0;
         while (next < messages) {
@@ -144,49 +144,49 @@ class ReplicasTest {
         }
     }
 
-    private static RaftGroup.GroupStatus status(Core node, QueueView queue) {
+    private static RaftGroup.GroupStatus status(NodeCore node, QueueView queue) {
         return node.groups().group(queue.group()).status();
     }
 
-    private static boolean allVote(Core node) {
+    private static boolean allVote(NodeCore node) {
         return node.groups().hosted(GroupKind.QUEUES).stream()
                 .allMatch(group -> group.status().voters().size() == 3);
     }
 
     @Test
-    void aNodeThatJoinedWithoutCopiesGetsThemWithAnotherStart() throws Exception {
-        cores = new Cores(directory, Map.of("cluster.replicas", "false"));
-        Core one = cores.start("one");
+    void nodeThatJoinedWithoutReplicasAcquiresThemOnRestart() throws Exception {
+        cores = new InProcessCluster(directory, Map.of("cluster.replicas", "false"));
+        NodeCore one = cores.start("one");
         QueueView queue = declare(one, "old");
         publish(one, queue, 0, 100);
         cores.join("two", one);
         cores.join("three", one);
         for (String name : List.of("two", "three")) {
-            Core without = cores.all().get(name);
+            NodeCore without = cores.all().get(name);
             assertThat(without.groups().hosted(GroupKind.QUEUES)).isEmpty();
             without.close();
-            Core again = cores.startAgain(name, Map.of("cluster.replicas", "true"));
+            NodeCore again = cores.restart(name, Map.of("cluster.replicas", "true"));
             assertThat(again.groups().hosted(GroupKind.QUEUES)).isNotEmpty();
         }
-        await().atMost(LONG).until(() -> allVote(one));
+        await().atMost(TIMEOUT).until(() -> allVote(one));
     }
 
-    private static boolean vote(Core node, Integer... voters) {
+    private static boolean hasVoters(NodeCore node, Integer... voters) {
         return node.groups().hosted(GroupKind.QUEUES).stream()
                 .allMatch(group -> Set.copyOf(group.status().voters()).equals(Set.of(voters)));
     }
 
     /// As a node does it that starts anew in its process.
-    private Core restart(String name) throws Exception {
+    private NodeCore restart(String name) throws Exception {
         cores.all().get(name).close();
-        return cores.startAgain(name, Map.of());
+        return cores.restart(name, Map.of());
     }
 
     /// The copies of `from` go to `to`, which has none.
     ///
     /// @param voters from then on
     private void move(String from, String to, Integer... voters) throws Exception {
-        Core giving = cores.all().get(from);
+        NodeCore giving = cores.all().get(from);
         int groups = giving.groups().hosted(GroupKind.QUEUES).size();
         ClusterManager cluster = giving.cluster();
         cluster.setReplicaPreference(giving.groups().nodeId(), ClusterMember.ReplicaPreference.ELSEWHERE).get(60, TimeUnit.SECONDS);
@@ -194,36 +194,36 @@ class ReplicasTest {
                 .get(60, TimeUnit.SECONDS);
         assertThat(giving.groups().removeDataReplicas()).as("nobody has them yet").isFalse();
         cores.all().get(to).groups().addDataReplicas(groups);
-        Core taking = restart(to);
+        NodeCore taking = restart(to);
         assertThat(taking.groups().hosted(GroupKind.QUEUES)).hasSize(groups);
-        await().atMost(LONG).until(() -> vote(taking, voters) && vote(giving, voters));
-        await().atMost(LONG).until(() -> giving.groups().removeDataReplicas());
+        await().atMost(TIMEOUT).until(() -> hasVoters(taking, voters) && hasVoters(giving, voters));
+        await().atMost(TIMEOUT).until(() -> giving.groups().removeDataReplicas());
         assertThat(restart(from).groups().hosted(GroupKind.QUEUES)).isEmpty();
     }
 
     /// The node that founded the cluster gives its copies away, and has them again later: not what it had before.
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
-    void copiesMoveToAnotherNodeAndBack() throws Exception {
-        cores = new Cores(directory, Map.of());
-        Core one = cores.start("one");
+    void replicasMoveToAnotherNodeAndBack() throws Exception {
+        cores = new InProcessCluster(directory, Map.of());
+        NodeCore one = cores.start("one");
         QueueView queue = declare(one, "backlog");
         publish(one, queue, 0, MESSAGES - 2_000);
         cores.join("two", one);
         cores.join("three", one);
-        await().atMost(LONG).until(() -> allVote(one));
+        await().atMost(TIMEOUT).until(() -> allVote(one));
         assertThat(cores.join("four", one).groups().hosted(GroupKind.QUEUES)).isEmpty();
         move("one", "four", 2, 3, 4);
         publish(cores.all().get("four"), queue, MESSAGES - 2_000, MESSAGES);
         move("four", "one", 1, 2, 3);
-        Core again = cores.all().get("one");
+        NodeCore again = cores.all().get("one");
         cores.all().get("two").close();
-        await().atMost(LONG).until(() -> messaging(again).isAvailable(queue));
-        takeAll(again, queue);
+        await().atMost(TIMEOUT).until(() -> messaging(again).isAvailable(queue));
+        consumeAll(again, queue);
     }
 
     /// Changes one byte of a message's body, wherever the node has it.
-    private void damage(String node, int number) throws IOException {
+    private void corrupt(String node, int number) throws IOException {
         String wanted = new String(body(number), StandardCharsets.ISO_8859_1);
         int places = 0;
         try (Stream<Path> paths = Files.walk(directory.resolve(node).resolve("journal"))) {
@@ -241,20 +241,20 @@ class ReplicasTest {
     }
 
     @Test
-    void whatIsDamagedAtRestComesFromACopy() throws Exception {
-        cores = new Cores(directory, Map.of());
-        Core one = cores.start("one");
-        Core two = cores.join("two", one);
-        Core three = cores.join("three", one);
-        await().atMost(LONG).until(() -> allVote(one));
+    void dataCorruptedAtRestIsRepairedFromAReplica() throws Exception {
+        cores = new InProcessCluster(directory, Map.of());
+        NodeCore one = cores.start("one");
+        NodeCore two = cores.join("two", one);
+        NodeCore three = cores.join("three", one);
+        await().atMost(TIMEOUT).until(() -> allVote(one));
         QueueView queue = declare(one, "hurt");
         publish(one, queue, 0, MESSAGES);
         // A start refuses damage that its state may need.
-        await().atMost(LONG).until(() -> status(one, queue).snapshotOffset() > 0);
+        await().atMost(TIMEOUT).until(() -> status(one, queue).snapshotOffset() > 0);
         one.close();
-        damage("one", 10);
-        Core again = cores.startAgain("one", Map.of());
-        await().atMost(LONG)
+        corrupt("one", 10);
+        NodeCore again = cores.restart("one", Map.of());
+        await().atMost(TIMEOUT)
                 .until(
                         () -> {
                             two.groups().resign(queue.group(), 1);
@@ -262,40 +262,40 @@ class ReplicasTest {
                             return messaging(again).isAvailable(queue)
                                     && status(again, queue).role() == RaftGroup.Role.LEADER;
                         });
-        takeAll(again, queue);
+        consumeAll(again, queue);
     }
 
     /// For those who want speed. It is where it was declared, and clients reach it from anywhere.
     @Test
-    void aQueueWithOneCopyOutlivesAStartOfItsNode() throws Exception {
-        cores = new Cores(directory, Map.of());
-        Core one = cores.start("one");
-        Core two = cores.join("two", one);
+    void singleReplicaQueueSurvivesRestartOfItsNode() throws Exception {
+        cores = new InProcessCluster(directory, Map.of());
+        NodeCore one = cores.start("one");
+        NodeCore two = cores.join("two", one);
         FieldTable oneCopy = new FieldTable(Map.of("x-copies", 1));
         QueueView queue = declare(two, "fast", oneCopy);
         assertThat(queue.group()).isEqualTo(GroupKind.SINGLE.id(2));
-        await().atMost(LONG)
+        await().atMost(TIMEOUT)
                 .until(() -> messaging(one).topology().view().queue(queue.id()) != null);
         publish(one, queue, 0, 100);
         two.close();
-        cores.startAgain("two", Map.of());
-        take(100, one, queue);
+        cores.restart("two", Map.of());
+        consume(100, one, queue);
     }
 
     @Test
-    void aBacklogComesAlongAndOutlivesItsNode() throws Exception {
-        cores = new Cores(directory, Map.of());
-        Core one = cores.start("one");
+    void backlogIsReplicatedAndSurvivesLossOfItsNode() throws Exception {
+        cores = new InProcessCluster(directory, Map.of());
+        NodeCore one = cores.start("one");
         QueueView queue = declare(one, "backlog");
         publish(one, queue, 0, MESSAGES - 1_000);
-        Core two = cores.join("two", one);
+        NodeCore two = cores.join("two", one);
         publish(one, queue, MESSAGES - 1_000, MESSAGES);
-        Core three = cores.join("three", one);
-        await().atMost(LONG).until(() -> allVote(one));
+        NodeCore three = cores.join("three", one);
+        await().atMost(TIMEOUT).until(() -> allVote(one));
         one.close();
-        await().atMost(LONG)
+        await().atMost(TIMEOUT)
                 .until(() -> messaging(two).isAvailable(queue) || messaging(three).isAvailable(queue));
-        Core leader = status(two, queue).role() == RaftGroup.Role.LEADER ? two : three;
-        takeAll(leader, queue);
+        NodeCore leader = status(two, queue).role() == RaftGroup.Role.LEADER ? two : three;
+        consumeAll(leader, queue);
     }
 }

@@ -32,15 +32,15 @@ import java.util.concurrent.TimeUnit;
 @Timeout(600)
 class ThreeNodesTest {
 
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir Path directory;
 
-    private Cores nodes;
+    private InProcessCluster nodes;
 
     @BeforeEach
     void open() {
-        nodes = new Cores(directory, Map.of());
+        nodes = new InProcessCluster(directory, Map.of());
     }
 
     @AfterEach
@@ -48,11 +48,11 @@ class ThreeNodesTest {
         nodes.close();
     }
 
-    private static ServiceRegistry registry(Core node) {
+    private static ServiceRegistry registry(NodeCore node) {
         return node.services().get(ServiceRegistry.class);
     }
 
-    private static void register(Core node, String service) throws Exception {
+    private static void register(NodeCore node, String service) throws Exception {
         CompletableFuture<ChangeOutcome> told = new CompletableFuture<>();
         registry(node).register(registration(service), ClientOrigin.UNKNOWN, told::complete);
         assertThat(told.get(60, TimeUnit.SECONDS)).isInstanceOf(ChangeOutcome.Done.class);
@@ -80,11 +80,11 @@ class ThreeNodesTest {
                 0);
     }
 
-    private static boolean shows(Core node, String service) {
+    private static boolean hasService(NodeCore node, String service) {
         return registry(node).view("default").service(service) != null;
     }
 
-    private static boolean allVote(Core node) {
+    private static boolean allVote(NodeCore node) {
         return node.groups().hosted().stream()
                 .filter(group -> !group.info().kind().isNodeLocal())
                 .filter(group -> group.info().kind() != GroupKind.QUEUES)
@@ -93,25 +93,25 @@ class ThreeNodesTest {
     }
 
     @Test
-    void aNodeIsJoinedByTwoAndAnyMayGo() throws Exception {
-        Core one = nodes.start("one");
+    void twoNodesJoinAndAnyNodeCanFail() throws Exception {
+        NodeCore one = nodes.start("one");
         register(one, "before");
         for (String name : new String[] {"two", "three"}) {
-            Core next = nodes.join(name, one);
-            assertThat(shows(next, "before")).isTrue();
+            NodeCore next = nodes.join(name, one);
+            assertThat(hasService(next, "before")).isTrue();
             register(next, "at-" + name);
         }
-        await().atMost(LONG).until(() -> shows(one, "at-two") && shows(one, "at-three"));
-        await().atMost(LONG)
+        await().atMost(TIMEOUT).until(() -> hasService(one, "at-two") && hasService(one, "at-three"));
+        await().atMost(TIMEOUT)
                 .until(() -> nodes.all().values().stream().allMatch(ThreeNodesTest::allVote));
         one.close();
         register(nodes.all().get("two"), "without-one");
-        await().atMost(LONG).until(() -> shows(nodes.all().get("three"), "without-one"));
-        Core again = nodes.start("one");
-        assertThat(shows(again, "without-one")).isTrue();
+        await().atMost(TIMEOUT).until(() -> hasService(nodes.all().get("three"), "without-one"));
+        NodeCore again = nodes.start("one");
+        assertThat(hasService(again, "without-one")).isTrue();
         register(again, "after");
-        await().atMost(LONG).until(() -> shows(nodes.all().get("two"), "after"));
-        await().atMost(LONG)
+        await().atMost(TIMEOUT).until(() -> hasService(nodes.all().get("two"), "after"));
+        await().atMost(TIMEOUT)
                 .until(() -> isSpread(GroupKind.QUEUES) && isSpread(GroupKind.SERVICES));
         assertThat(isOnTime()).isTrue();
     }

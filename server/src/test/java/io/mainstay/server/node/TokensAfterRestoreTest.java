@@ -7,10 +7,10 @@ import io.mainstay.coordination.api.IdSpan;
 import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.SessionOutcome;
-import io.mainstay.server.backup.BackupMaker;
-import io.mainstay.server.backup.Restore;
+import io.mainstay.server.backup.NodeBackupWriter;
+import io.mainstay.server.backup.BackupRestorer;
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.config.Settings;
+import io.mainstay.server.config.SettingsCatalog;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,7 +42,7 @@ class TokensAfterRestoreTest {
         return outcome.get();
     }
 
-    private static Issued issue(Core core, String lock) throws Exception {
+    private static Issued issue(NodeCore core, String lock) throws Exception {
         Coordination tree = core.services().get(Coordination.class);
         SessionOutcome opened = call(done -> tree.openSession(3_600_000, done));
         SessionOutcome.Open session = (SessionOutcome.Open) opened;
@@ -57,10 +57,10 @@ class TokensAfterRestoreTest {
         assertThat(later.session().session()).isGreaterThan(earlier.session().session());
     }
 
-    private byte[] backup(Core core) throws Exception {
+    private byte[] backup(NodeCore core) throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        BackupMaker maker =
-                new BackupMaker(
+        NodeBackupWriter maker =
+                new NodeBackupWriter(
                         directory.resolve("original"),
                         "original",
                         "0",
@@ -77,8 +77,8 @@ class TokensAfterRestoreTest {
         byte[] backup;
         Issued inBackup;
         Issued last;
-        try (Cores cores = new Cores(directory, LONG_SESSIONS)) {
-            Core original = cores.start("original");
+        try (InProcessCluster cores = new InProcessCluster(directory, LONG_SESSIONS)) {
+            NodeCore original = cores.start("original");
             inBackup = issue(original, "held");
             backup = backup(original);
             last = inBackup;
@@ -88,9 +88,9 @@ class TokensAfterRestoreTest {
         }
         for (String name : new String[] {"first", "second"}) {
             // Without the trial start of the restore command, as if that had been killed.
-            Restore.into(directory.resolve(name), new ByteArrayInputStream(backup), name);
-            try (Cores cores = new Cores(directory, LONG_SESSIONS)) {
-                Core restored = cores.start(name);
+            BackupRestorer.restoreInto(directory.resolve(name), new ByteArrayInputStream(backup), name);
+            try (InProcessCluster cores = new InProcessCluster(directory, LONG_SESSIONS)) {
+                NodeCore restored = cores.start(name);
                 Coordination tree = restored.services().get(Coordination.class);
                 SessionOutcome.Open old = inBackup.session();
                 SessionOutcome attached =
@@ -102,7 +102,7 @@ class TokensAfterRestoreTest {
                 last = now;
             }
         }
-        try (Cores cores = new Cores(directory, LONG_SESSIONS)) {
+        try (InProcessCluster cores = new InProcessCluster(directory, LONG_SESSIONS)) {
             Coordination tree = cores.start("second").services().get(Coordination.class);
             assertThat(tree.sessions()).as("an ordinary restart keeps sessions").hasSize(1);
         }
@@ -116,8 +116,8 @@ class TokensAfterRestoreTest {
                         "16MiB",
                         "peer.port",
                         "0");
-        Recovery.run(ConfigLoader.load(Settings.mainstay(), null, flags, Map.of()));
-        try (Cores cores = new Cores(directory, LONG_SESSIONS)) {
+        ClusterRecovery.run(ConfigLoader.load(SettingsCatalog.mainstay(), null, flags, Map.of()));
+        try (InProcessCluster cores = new InProcessCluster(directory, LONG_SESSIONS)) {
             Issued recovered = issue(cores.start("second"), "held");
             assertAbove(recovered, last);
             assertThat(recovered.token() - last.token())

@@ -19,13 +19,13 @@ import java.util.TreeSet;
 ///              127.77.0.100                   this JVM, with the clients
 /// ```
 /// The addresses are of loopback, which a node serves without users, and the kernel is told to route them.
-public final class NamespaceNetwork implements Network {
+public final class NamespaceNetwork implements TestNetwork {
 
     private static final int PEER_PORT = 7000;
     private static final String NET = "127.77.0.";
 
     /// A network, and processes that end with the first one of them.
-    private static final String OWN = "unshare --net --pid --mount-proc --fork --kill-child";
+    private static final String UNSHARE_COMMAND = "unshare --net --pid --mount-proc --fork --kill-child";
 
     private static final String LOOPBACK =
             """
@@ -51,36 +51,36 @@ public final class NamespaceNetwork implements Network {
                     .formatted(NET);
 
     private final List<Process> holders = new ArrayList<>();
-    private final List<Host> hosts = new ArrayList<>();
+    private final List<TestHost> hosts = new ArrayList<>();
 
     /// Hosts whose table has cuts.
-    private final Set<Integer> cut = new TreeSet<>();
+    private final Set<Integer> hostsWithCuts = new TreeSet<>();
 
     /// @param folder gets a script for each host
-    public NamespaceNetwork(int size, Path folder) {
+    public NamespaceNetwork(int size, Path directory) {
         shell(LOOPBACK + SWITCH);
         for (int i = 1; i <= size; i++) {
-            hosts.add(host(i, folder));
+            hosts.add(createHost(i, directory));
         }
     }
 
     /// Whether this system lets a program have a network of its own, with hosts in it.
-    public static boolean possible() {
-        List<String> line = new ArrayList<>(List.of(OWN.split(" ")));
+    public static boolean isSupported() {
+        List<String> line = new ArrayList<>(List.of(UNSHARE_COMMAND.split(" ")));
         String veth = "ip link add one type veth peer name other\n";
         line.addAll(List.of("sh", "-c", LOOPBACK + TABLE + SWITCH + veth));
-        return Shell.works(line);
+        return SystemCommands.succeeds(line);
     }
 
     /// A `java` whose programs run in a network of their own. All that they start ends with them.
     ///
     /// @param folder gets the script
-    public static Path command(Path folder) {
-        return Script.write(folder.resolve("java-apart"), OWN + " " + JavaProcess.sameJava());
+    public static Path isolatedJava(Path directory) {
+        return WrapperScript.write(directory.resolve("java-apart"), UNSHARE_COMMAND + " " + JavaProcess.sameJava());
     }
 
-    private Host host(int number, Path folder) {
-        long pid = hold();
+    private TestHost createHost(int number, Path directory) {
+        long pid = createNamespace();
         String address = NET + number;
         shell(
                 """
@@ -89,20 +89,20 @@ public final class NamespaceNetwork implements Network {
                 ip link set port%1$d master switch up
                 """
                         .formatted(number, pid));
-        inside(
+        runInNamespace(
                 pid,
                 LOOPBACK
                         + TABLE
                         + "ip addr add %s/24 dev eth0\nip link set eth0 up\n".formatted(address));
         Path java =
-                Script.write(
-                        folder.resolve("java-" + number),
+                WrapperScript.write(
+                        directory.resolve("java-" + number),
                         "nsenter --net=/proc/" + pid + "/ns/net " + JavaProcess.sameJava());
-        return new Host(java, List.of(), address, address + ":" + PEER_PORT);
+        return new TestHost(java, List.of(), address, address + ":" + PEER_PORT);
     }
 
     /// A namespace lives as long as a process in it; this one ends with our end of its pipe.
-    private long hold() {
+    private long createNamespace() {
         try {
             Process holder =
                     new ProcessBuilder("unshare", "--net", "sh", "-c", "echo; exec cat")
@@ -119,22 +119,22 @@ public final class NamespaceNetwork implements Network {
     }
 
     private static String shell(String script) {
-        return Shell.run(List.of("sh", "-c", script));
+        return SystemCommands.run(List.of("sh", "-c", script));
     }
 
-    private static String inside(long pid, String script) {
-        return Shell.run(List.of("nsenter", "--net=/proc/" + pid + "/ns/net", "sh", "-c", script));
+    private static String runInNamespace(long pid, String script) {
+        return SystemCommands.run(List.of("nsenter", "--net=/proc/" + pid + "/ns/net", "sh", "-c", script));
     }
 
     @Override
-    public List<Host> hosts() {
+    public List<TestHost> hosts() {
         return List.copyOf(hosts);
     }
 
     @Override
     public void cut(int from, int to) {
-        cut.add(from);
-        inside(
+        hostsWithCuts.add(from);
+        runInNamespace(
                 holders.get(from).pid(),
                 "nft add rule inet cuts out ip daddr %s counter drop"
                         .formatted(hosts.get(to).address()));
@@ -142,16 +142,16 @@ public final class NamespaceNetwork implements Network {
 
     @Override
     public boolean heal() {
-        boolean felt = true;
-        for (int from : cut) {
+        boolean allDropped = true;
+        for (int from : hostsWithCuts) {
             String rules =
-                    inside(
+                    runInNamespace(
                             holders.get(from).pid(),
                             "nft list chain inet cuts out && nft flush chain inet cuts out");
-            felt &= !rules.contains("packets 0 ");
+            allDropped &= !rules.contains("packets 0 ");
         }
-        cut.clear();
-        return felt;
+        hostsWithCuts.clear();
+        return allDropped;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.mainstay.testkit.network;
 
 import io.mainstay.testkit.FaultProxy;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
 
 import java.io.IOException;
@@ -19,45 +19,45 @@ import java.util.TreeMap;
 /// own proxies to them.
 ///
 /// A cut keeps from arriving what `from` asks on its connections, and the answers to it. What `to` asks goes on, unless that is cut, too.
-public final class ProxiedNetwork implements Network {
+public final class ProxiedNetwork implements TestNetwork {
 
-    private final List<Host> hosts = new ArrayList<>();
+    private final List<TestHost> hosts = new ArrayList<>();
 
     /// By the address at which they listen.
     private final Map<String, FaultProxy> links = new TreeMap<>();
 
-    private final List<FaultProxy> cut = new ArrayList<>();
+    private final List<FaultProxy> cutLinks = new ArrayList<>();
 
     /// @param folder gets the lists of names
-    public ProxiedNetwork(int size, Path folder) {
+    public ProxiedNetwork(int size, Path directory) {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            ports.add(HeldPorts.take());
+            ports.add(ReservedPorts.reserve());
         }
         for (int from = 0; from < size; from++) {
             for (int to = 0; to < size; to++) {
                 if (from != to) {
                     links.put(
-                            link(from, to),
+                            linkAddress(from, to),
                             FaultProxy.open(
-                                    new InetSocketAddress(address(link(from, to)), ports.get(to)),
+                                    new InetSocketAddress(address(linkAddress(from, to)), ports.get(to)),
                                     ports.get(to)));
                 }
             }
             hosts.add(
-                    new Host(
+                    new TestHost(
                             JavaProcess.sameJava(),
-                            List.of("-Djdk.net.hosts.file=" + names(from, size, folder)),
+                            List.of("-Djdk.net.hosts.file=" + writeHostsFile(from, size, directory)),
                             "127.0.0.1",
-                            name(from) + ":" + ports.get(from)));
+                            hostName(from) + ":" + ports.get(from)));
         }
     }
 
-    private static String name(int host) {
+    private static String hostName(int host) {
         return "host-" + (host + 1) + ".test";
     }
 
-    private static String link(int from, int to) {
+    private static String linkAddress(int from, int to) {
         return "127.78." + (from + 1) + "." + (to + 1);
     }
 
@@ -69,41 +69,41 @@ public final class ProxiedNetwork implements Network {
         }
     }
 
-    private static Path names(int host, int size, Path folder) {
+    private static Path writeHostsFile(int host, int size, Path directory) {
         StringBuilder lines = new StringBuilder("127.0.0.1 localhost\n");
         for (int other = 0; other < size; other++) {
-            String address = other == host ? "127.0.0.1" : link(host, other);
-            lines.append(address).append(' ').append(name(other)).append('\n');
+            String address = other == host ? "127.0.0.1" : linkAddress(host, other);
+            lines.append(address).append(' ').append(hostName(other)).append('\n');
         }
         try {
-            Files.createDirectories(folder);
-            return Files.writeString(folder.resolve("hosts-" + (host + 1)), lines);
+            Files.createDirectories(directory);
+            return Files.writeString(directory.resolve("hosts-" + (host + 1)), lines);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     @Override
-    public List<Host> hosts() {
+    public List<TestHost> hosts() {
         return List.copyOf(hosts);
     }
 
     @Override
     public void cut(int from, int to) {
-        FaultProxy link = links.get(link(from, to));
+        FaultProxy link = links.get(linkAddress(from, to));
         if (link == null) {
             throw new IllegalArgumentException("no link leads from " + from + " to " + to);
         }
         link.halfOpen();
-        cut.add(link);
+        cutLinks.add(link);
     }
 
     @Override
     public boolean heal() {
-        boolean felt = cut.stream().allMatch(link -> link.connections() > 0);
-        cut.forEach(FaultProxy::heal);
-        cut.clear();
-        return felt;
+        boolean allDropped = cutLinks.stream().allMatch(link -> link.connections() > 0);
+        cutLinks.forEach(FaultProxy::heal);
+        cutLinks.clear();
+        return allDropped;
     }
 
     @Override

@@ -3,8 +3,8 @@ package io.mainstay.demo.sale;
 import io.mainstay.demo.Folders;
 import io.mainstay.demo.Progress;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -89,7 +89,7 @@ public final class SaleDemo implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory("mainstay-sale-");
         Path its = Objects.requireNonNull(target);
-        int port = HeldPorts.take();
+        int port = ReservedPorts.reserve();
         Path routes = Files.writeString(folder.resolve("routes.yml"), Routes.TEXT);
         try (Progress progress = new Progress(System.out, STEPS)) {
             progress.step("starting a node: gateway, registry, queue, coordinator");
@@ -154,7 +154,7 @@ public final class SaleDemo implements Callable<Integer> {
     }
 
     private static void call(String url, String json) throws IOException, InterruptedException {
-        Http.Answer answer = Http.call("POST", url, json);
+        TestHttp.Response answer = TestHttp.call("POST", url, json);
         if (answer.status() != 200) {
             throw new IllegalStateException(url + " answered " + answer.body());
         }
@@ -167,10 +167,10 @@ public final class SaleDemo implements Callable<Integer> {
                 "the gateway to find the services",
                 SETTLED,
                 () ->
-                        Http.get(address + "/sale/question").status() == 200
-                                && Http.get(address + "/orders?order=none").status() != 503);
+                        TestHttp.get(address + "/sale/question").status() == 200
+                                && TestHttp.get(address + "/orders?order=none").status() != 503);
         call(services.url("product") + "/branch/opening?in-ms=" + HEAD_START_MS, "");
-        int early = Http.get(address + "/sale/way?ticket=1-a&answer=1").status();
+        int early = TestHttp.get(address + "/sale/way?ticket=1-a&answer=1").status();
         progress.seen("who asks for the way of orders before gets " + early);
         Thread.sleep(HEAD_START_MS);
         progress.step("%,d people want %,d lamps".formatted(buyers, lamps));
@@ -186,7 +186,7 @@ public final class SaleDemo implements Callable<Integer> {
         die(progress, services, "order");
         progress.seen("SIGKILL to the node");
         node.kill();
-        progress.seen("it is back after %d ms".formatted(node.startAgain().toMillis()));
+        progress.seen("it is back after %d ms".formatted(node.restart().toMillis()));
         people.awaitEnd();
         progress.seen(
                 "%,d requests; it ended for them with %s"
@@ -207,10 +207,10 @@ public final class SaleDemo implements Callable<Integer> {
                 "the last order",
                 SETTLED,
                 () ->
-                        Http.get(services.url("order") + "/branch/undecided")
+                        TestHttp.get(services.url("order") + "/branch/undecided")
                                         .body()
                                         .equals("{\"orders\":0}")
-                                && Http.get(node.httpUrl() + "/api/v1/transactions?state=open")
+                                && TestHttp.get(node.httpUrl() + "/api/v1/transactions?state=open")
                                         .body()
                                         .contains("\"items\":[]"));
         progress.step("ending the services");

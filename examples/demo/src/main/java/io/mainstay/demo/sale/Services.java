@@ -1,8 +1,8 @@
 package io.mainstay.demo.sale;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -51,7 +51,7 @@ final class Services implements AutoCloseable {
         arguments.add("--spring.rabbitmq.port=" + node.amqpPort());
         arguments.add("--eureka.client.service-url.defaultZone=" + node.eurekaUrl());
         more.forEach((key, value) -> arguments.add("--" + key + "=" + value));
-        NAMES.forEach(name -> ports.put(name, HeldPorts.take()));
+        NAMES.forEach(name -> ports.put(name, ReservedPorts.reserve()));
     }
 
     void launch(String name, String... more) {
@@ -83,11 +83,11 @@ final class Services implements AutoCloseable {
                 START,
                 () -> {
                     JavaProcess process = running.get(name);
-                    if (process == null || !process.alive()) {
+                    if (process == null || !process.isAlive()) {
                         throw new AssertionError(
                                 name + " ended:\n" + (process == null ? "" : process.log()));
                     }
-                    return Http.get(url(name) + "/nothing").status() > 0;
+                    return TestHttp.get(url(name) + "/nothing").status() > 0;
                 });
     }
 

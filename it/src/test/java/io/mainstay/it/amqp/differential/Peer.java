@@ -2,7 +2,7 @@ package io.mainstay.it.amqp.differential;
 
 import com.rabbitmq.client.ConnectionFactory;
 
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ record Peer(ConnectionFactory factory, String api) {
     /// @param path behind `/api/`
     /// @return the status
     int call(String method, String path, String json) throws IOException, InterruptedException {
-        return Http.call(
+        return TestHttp.call(
                         method,
                         api + path,
                         json,

@@ -3,7 +3,7 @@ package io.mainstay.it.amqp.differential;
 import com.rabbitmq.client.Connection;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
+import io.mainstay.testkit.ReservedPorts;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +55,8 @@ final class RabbitMq implements AutoCloseable {
         if (running != 0) {
             return new RabbitMq(running, Integer.getInteger(API, 0), null, Map.of());
         }
-        int port = HeldPorts.take();
-        int apiPort = HeldPorts.take();
+        int port = ReservedPorts.reserve();
+        int apiPort = ReservedPorts.reserve();
         Files.createDirectories(home);
         Path config = home.resolve("rabbitmq.conf");
         Files.write(
@@ -73,7 +73,7 @@ final class RabbitMq implements AutoCloseable {
         environment.put("HOME", home.toString());
         environment.put("RABBITMQ_NODENAME", "differential-" + port + "@localhost");
         environment.put("RABBITMQ_NODE_PORT", Integer.toString(port));
-        environment.put("RABBITMQ_DIST_PORT", Integer.toString(HeldPorts.take()));
+        environment.put("RABBITMQ_DIST_PORT", Integer.toString(ReservedPorts.reserve()));
         environment.put("RABBITMQ_MNESIA_BASE", home.resolve("data").toString());
         environment.put("RABBITMQ_LOG_BASE", home.resolve("logs").toString());
         environment.put("RABBITMQ_CONFIG_FILE", config.toString());
@@ -84,7 +84,7 @@ final class RabbitMq implements AutoCloseable {
                 "+S 1:1 -kernel inet_dist_use_interface {127,0,0,1}");
         // A port mapper of its own, which goes with it.
         environment.put("ERL_EPMD_ADDRESS", "127.0.0.1");
-        environment.put("ERL_EPMD_PORT", Integer.toString(HeldPorts.take()));
+        environment.put("ERL_EPMD_PORT", Integer.toString(ReservedPorts.reserve()));
         ProcessBuilder builder =
                 new ProcessBuilder(PROGRAM.toString())
                         .redirectErrorStream(true)

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.it.gateway.differential.Mirror.Seen;
 import io.mainstay.it.gateway.differential.Question.Reply;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.HeldPorts;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 
@@ -57,18 +57,18 @@ class SpringCloudGatewayTest {
                 "Spring Cloud Gateway's first answer",
                 READY,
                 () -> {
-                    if (!process.alive()) {
+                    if (!process.isAlive()) {
                         throw new AssertionError("it ended:\n" + process.log());
                     }
-                    return Http.get("http://127.0.0.1:" + port + "/p/0/a").status() == 200;
+                    return TestHttp.get("http://127.0.0.1:" + port + "/p/0/a").status() == 200;
                 });
         return process;
     }
 
     @Test
     void bothDoTheSame() throws Exception {
-        int ours = HeldPorts.take();
-        int theirs = HeldPorts.take();
+        int ours = ReservedPorts.reserve();
+        int theirs = ReservedPorts.reserve();
         Path routes = folder.resolve("routes.yml");
         try (Mirror service = new Mirror()) {
             Files.writeString(routes, Questions.routes(service.port()));
@@ -78,7 +78,7 @@ class SpringCloudGatewayTest {
                                     folder.resolve("node"),
                                     "gateway.port=" + ours,
                                     "gateway.config=" + routes)) {
-                assertThat(peer.alive() && node.process().alive()).isTrue();
+                assertThat(peer.isAlive() && node.process().isAlive()).isTrue();
                 compare(service, ours, theirs);
             }
         }

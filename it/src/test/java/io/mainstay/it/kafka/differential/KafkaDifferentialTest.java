@@ -3,7 +3,7 @@ package io.mainstay.it.kafka.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.kafka.KafkaProcess;
-import io.mainstay.testkit.Http;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
@@ -129,7 +129,7 @@ class KafkaDifferentialTest {
     private static void addAdmin(NodeProcess node, String user) throws Exception {
         String credentials = Connection.USER + ":" + Connection.PASSWORD;
         int status =
-                Http.call(
+                TestHttp.call(
                                 "PUT",
                                 node.httpUrl() + "/api/v1/users/" + user,
                                 "{\"role\":\"ADMIN\",\"password\":\"%s\"}"

@@ -2,8 +2,8 @@ package io.mainstay.it.zookeeper.suite;
 
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.house.House;
-import io.mainstay.server.node.Node;
+import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.node.ServerNode;
 
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ServerCnxnFactory;
@@ -28,7 +28,7 @@ public class NodeConnections extends ServerCnxnFactory {
 
     private final CountDownLatch ended = new CountDownLatch(1);
     private InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    private @Nullable Node node;
+    private @Nullable ServerNode node;
 
     @Override
     public void configure(InetSocketAddress wanted, int mostOfOne, int backlog, boolean overTls)
@@ -51,7 +51,7 @@ public class NodeConnections extends ServerCnxnFactory {
         server.startup();
         Path data = server.getTxnLogFactory().getDataLogDir().toPath().resolveSibling("mainstay");
         Map<String, String> settings = new HashMap<>();
-        House.MAINSTAY.heads().stream()
+        ServerModules.MAINSTAY.heads().stream()
                 .flatMap(head -> head.ports().stream())
                 .forEach(port -> settings.put(port.id() + ".enabled", "false"));
         settings.put("data.dir", data.toString());
@@ -69,7 +69,7 @@ public class NodeConnections extends ServerCnxnFactory {
         int sweepMs = Integer.getInteger("znode.container.checkIntervalMs", 60_000);
         settings.put("coordination.container-sweep-ms", "" + Math.max(100, sweepMs));
         try {
-            node = Node.start(ConfigLoader.load(null, settings, Map.of()));
+            node = ServerNode.start(ConfigLoader.load(null, settings, Map.of()));
         } catch (ConfigException e) {
             throw new IOException(e);
         }
@@ -82,7 +82,7 @@ public class NodeConnections extends ServerCnxnFactory {
 
     @Override
     public void shutdown() {
-        Node running = node;
+        ServerNode running = node;
         node = null;
         if (running != null) {
             running.close();

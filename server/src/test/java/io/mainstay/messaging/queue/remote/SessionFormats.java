@@ -6,7 +6,7 @@ import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.message.PublishId;
 import io.mainstay.messaging.queue.state.PublishReply;
-import io.mainstay.server.golden.Format;
+import io.mainstay.server.golden.GoldenFormat;
 import io.mainstay.server.golden.RecordingCalls;
 
 import java.nio.ByteBuffer;
@@ -16,13 +16,13 @@ import java.util.List;
 /// The frames of queue sessions between nodes, for the golden-byte tests.
 public final class SessionFormats {
 
-    public static final List<Format<?>> ALL =
+    public static final List<GoldenFormat<?>> ALL =
             List.of(
-                    Format.of("peer/queue-request", SessionRequest.class, SessionRequestCodec::encode, SessionRequestCodec::decode)
+                    GoldenFormat.of("peer/queue-request", SessionRequest.class, SessionRequestCodec::encode, SessionRequestCodec::decode)
                             .withExamples(
                                     List.of(commit(null), commit(new PublishId("publisher", 9))))
                             .exempting("ConsumerSpec.window"),
-                    Format.of(
+                    GoldenFormat.of(
                                     "peer/queue-response",
                                     SessionResponse.class,
                                     SessionFormats::encode,
@@ -37,12 +37,12 @@ public final class SessionFormats {
                                                                     (Object[])
                                                                             PublishReply
                                                                                     .values()))))),
-                    Format.of(
+                    GoldenFormat.of(
                             "peer/queue-frame",
                             FrameSplitter.SessionPayload.class,
                             SessionFormats::encode,
                             bytes -> new FrameSplitter().reassemble(bytes)),
-                    Format.of(
+                    GoldenFormat.of(
                             "peer/queue-call",
                             Call.class,
                             SessionFormats::encode,

@@ -1,0 +1,105 @@
+package io.mainstay.server.backup;
+
+import io.mainstay.common.backup.BackupFrame;
+import io.mainstay.common.backup.BackupFrameWriter;
+import io.mainstay.server.config.DataDirectoryValidator;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The files of a data directory that a backup holds as they are: all but the journal, whose records it holds, and what belongs to the process that runs.
+final class BackupFileCopier {
+
+    private static final int CHUNK_BYTES = 1 << 20;
+
+    /// Addresses and keys of a cluster's nodes are nothing for another cluster.
+    private static final Set<String> EXCLUDED =
+            Set.of(
+                    "journal",
+                    "history",
+                    "lock",
+                    "peers",
+                    "peer.pem",
+                    "authority",
+                    "joining",
+                    BackupRestorer.UNFINISHED_MARKER);
+
+    private final Path directory;
+    private final Set<String> copied = new HashSet<>();
+
+    BackupFileCopier(Path directory) {
+        this.directory = directory;
+    }
+
+    /// Names with `/`, sorted, without those that are being written.
+    private List<String> fileNames() throws IOException {
+        while (true) {
+            try {
+                return listOnce();
+            } catch (UncheckedIOException e) {
+                if (!(e.getCause() instanceof NoSuchFileException)) {
+                    throw e.getCause();
+                }
+                // A file went while they were listed.
+            }
+        }
+    }
+
+    private List<String> listOnce() throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(Files::isRegularFile)
+                    .map(file -> directory.relativize(file).toString().replace('\\', '/'))
+                    .filter(name -> !EXCLUDED.contains(name.split("/")[0]))
+                    .filter(name -> !name.startsWith(DataDirectoryValidator.DISCARDED_PREFIX))
+                    .filter(name -> !name.endsWith(".tmp"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    boolean hasNewFiles() throws IOException {
+        return !copied.containsAll(fileNames());
+    }
+
+    /// Copies what was not there before. What goes away meanwhile is not needed any more: something new has taken its place.
+    void copyNewFiles(BackupFrameWriter to) throws IOException {
+        for (String name : fileNames()) {
+            if (copied.add(name)) {
+                copy(name, to);
+            }
+        }
+    }
+
+    private void copy(String name, BackupFrameWriter to) throws IOException {
+        byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
+        ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+        try (FileChannel file = FileChannel.open(directory.resolve(name))) {
+            long position = 0;
+            do {
+                chunk.clear();
+                while (chunk.hasRemaining() && file.read(chunk, position + chunk.position()) > 0) {}
+                chunk.flip();
+                ByteBuffer header =
+                        ByteBuffer.allocate(Short.BYTES + encoded.length + Long.BYTES)
+                                .putShort((short) encoded.length)
+                                .put(encoded)
+                                .putLong(position)
+                                .flip();
+                to.write(BackupFrame.Type.FILE, header, chunk);
+                position += chunk.limit();
+            } while (chunk.limit() == CHUNK_BYTES);
+        } catch (NoSuchFileException deleted) {
+            return;
+        }
+    }
+}

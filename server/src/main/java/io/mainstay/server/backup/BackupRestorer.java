@@ -1,0 +1,281 @@
+package io.mainstay.server.backup;
+
+import io.mainstay.common.Check;
+import io.mainstay.common.backup.BackupHeader;
+import io.mainstay.common.backup.BackupFrame;
+import io.mainstay.common.backup.BackupFrameReader;
+import io.mainstay.kernel.group.ForceNewCluster;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.journal.Journal.JournalFailedException;
+import io.mainstay.kernel.journal.Journal.JournalFullException;
+import io.mainstay.kernel.journal.JournalConfig;
+import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.platform.Disk;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.real.RealPlatform;
+import io.mainstay.server.config.DataDirectoryValidator;
+import io.mainstay.server.node.RestoreMarker;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Makes a data directory of a backup: the files as they were, and a new journal with the same records.
+///
+/// While the file [#UNFINISHED] is there no node starts on the directory, so one that a crash or a full disk left half done is never taken for a node; the same command begins it
+/// again. The directory belongs to a new cluster.
+public final class BackupRestorer {
+
+    /// Its presence means that a restore began here and did not come to its end.
+    public static final String UNFINISHED_MARKER = DataDirectoryValidator.RESTORE_UNFINISHED;
+
+    /// What a directory may have that holds nothing: the lock of a restore that was refused, and the folder of a file system of its own.
+    private static final Set<String> IGNORED_ENTRIES = Set.of("lock", "lost+found");
+
+    private static final String IDENTITY = "identity";
+
+    /// What a file of a data directory may be called: nothing that leads out of it.
+    private static final Pattern SAFE_FILE_NAME =
+            Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]*(/[A-Za-z0-9_-][A-Za-z0-9._-]*)*");
+
+    private static final long SYNC_INTERVAL_BYTES = 64L << 20;
+
+    private final Platform platform;
+    private final Disk disk;
+    private final BackupFrameReader frames;
+    private final BackupHeader header;
+    private final Set<String> directories = new TreeSet<>(Set.of(""));
+    private @Nullable SegmentedJournal journal;
+    private Disk.@Nullable File file;
+    private String fileName = "";
+    private byte[] identity = new byte[0];
+    private long unsyncedBytes;
+
+    private BackupRestorer(Platform platform, BackupFrameReader frames, BackupHeader header) {
+        this.platform = platform;
+        this.disk = platform.disk();
+        this.frames = frames;
+        this.header = header;
+    }
+
+    /// Reads a whole backup and changes nothing.
+    ///
+    /// @param name of the backup, for messages
+    /// @throws IOException with a sentence for people if it could not be restored
+    public static BackupHeader verify(InputStream backup, String name) throws IOException {
+        BackupFrameReader frames = new BackupFrameReader(backup, name);
+        BackupHeader header = readHeader(frames, name);
+        BackupFrame frame = frames.next();
+        while (frame.type() != BackupFrame.Type.END) {
+            if (frame.type() == BackupFrame.Type.RECORD) {
+                BackupRecordHeader.decode(frame.payload());
+            }
+            frame = frames.next();
+        }
+        return header;
+    }
+
+    private static BackupHeader readHeader(BackupFrameReader frames, String name) throws IOException {
+        BackupFrame first = frames.next();
+        if (first.type() != BackupFrame.Type.HEAD) {
+            throw new IOException(name + " does not begin with what it is a backup of");
+        }
+        return BackupHeader.decode(first);
+    }
+
+    /// Durable on return.
+    ///
+    /// @param directory new, empty, or left by a restore that did not come to its end
+    /// @throws IOException with a sentence for people; a directory that was begun is refused by every start
+    public static BackupHeader restoreInto(Path directory, InputStream backup, String name)
+            throws IOException {
+        BackupFrameReader frames = new BackupFrameReader(backup, name);
+        BackupHeader header = readHeader(frames, name);
+        requireUnused(directory);
+        Platform platform = RealPlatform.at(directory);
+        try (Closeable lock = platform.disk().tryLock("lock")) {
+            if (lock == null) {
+                throw new IOException(
+                        "a node, or another restore, runs on %s".formatted(directory));
+            }
+            clear(directory);
+            long free = platform.disk().usableBytes();
+            if (free < header.bytes()) {
+                throw new IOException(
+                        "%s needs about %,d MB, and the disk of %s has %,d MB free"
+                                .formatted(
+                                        name,
+                                        header.bytes() / 1_000_000,
+                                        directory,
+                                        free / 1_000_000));
+            }
+            new BackupRestorer(platform, frames, header).run();
+        }
+        return header;
+    }
+
+    private static void requireUnused(Path directory) throws IOException {
+        if (Files.exists(directory.resolve(UNFINISHED_MARKER))) {
+            return;
+        }
+        Optional<String> problem = DataDirectoryValidator.findProblem(directory);
+        if (problem.isPresent()) {
+            throw new IOException(problem.get());
+        }
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            if (entries.anyMatch(each -> !IGNORED_ENTRIES.contains(each.getFileName().toString()))) {
+                throw new IOException(
+                        "%s is not empty: a backup is restored into a directory of its own (--data), and nothing is replaced"
+                                .formatted(directory));
+            }
+        }
+    }
+
+    /// Removes what an earlier try left.
+    private static void clear(Path directory) throws IOException {
+        if (!Files.exists(directory.resolve(UNFINISHED_MARKER))) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
+                String top = directory.relativize(each).toString().split("/")[0];
+                if (!top.isEmpty() && !IGNORED_ENTRIES.contains(top) && !top.equals(UNFINISHED_MARKER)) {
+                    Files.delete(each);
+                }
+            }
+        }
+    }
+
+    private void run() throws IOException {
+        disk.open(UNFINISHED_MARKER, true).close();
+        disk.syncDirectory("");
+        try {
+            restoreFrames();
+        } catch (JournalFullException | JournalFailedException failed) {
+            throw new IOException(
+                    "the disk of %s is full or broken: %s"
+                            .formatted(disk.describe("journal"), failed.getMessage()),
+                    failed);
+        } finally {
+            closeFile();
+            SegmentedJournal opened = journal;
+            if (opened != null) {
+                opened.close();
+            }
+        }
+        for (String directory : directories) {
+            disk.syncDirectory(directory);
+        }
+        try (Disk.File identityFile = disk.open(IDENTITY, true)) {
+            identityFile.write(ByteBuffer.wrap(identity), 0);
+            identityFile.sync();
+        }
+        if (header.singleVoter()) {
+            RaftGroups.assignNewClusterId(platform);
+        } else {
+            forceNewCluster();
+        }
+        RestoreMarker.write(disk);
+        disk.delete(UNFINISHED_MARKER);
+        disk.syncDirectory("");
+    }
+
+    /// The other voters of the cluster that it is a copy of are none of the new one's.
+    private void forceNewCluster() throws IOException {
+        try (SegmentedJournal restored =
+                SegmentedJournal.open(new JournalConfig(header.segmentBytes(), 0), platform)) {
+            ForceNewCluster.run(platform, restored, RaftGroupsConfig.DEFAULT.dataGroups());
+        }
+    }
+
+    private void restoreFrames() throws IOException {
+        for (BackupFrame frame = frames.next(); frame.type() != BackupFrame.Type.END; frame = frames.next()) {
+            switch (frame.type()) {
+                case FILE -> writeFileChunk(frame.payload());
+                case RECORD -> appendRecord(frame.payload());
+                case HEAD, END, FAILED -> throw new IOException("the backup has a second head");
+            }
+        }
+        journal().flush();
+        journal().sync();
+    }
+
+    private void writeFileChunk(ByteBuffer payload) throws IOException {
+        byte[] encoded = new byte[payload.getShort()];
+        payload.get(encoded);
+        String name = new String(encoded, StandardCharsets.UTF_8);
+        long position = payload.getLong();
+        if (name.equals(IDENTITY)) {
+            identity = new byte[payload.remaining()];
+            payload.get(identity);
+            return;
+        }
+        if (!SAFE_FILE_NAME.matcher(name).matches()) {
+            throw new IOException("the backup has a file of an impossible name");
+        }
+        if (!name.equals(fileName)) {
+            closeFile();
+            file = disk.open(name, true);
+            fileName = name;
+            directories.add(name.substring(0, Math.max(0, name.lastIndexOf('/'))));
+        }
+        Check.present(file, "no file").write(payload, position);
+    }
+
+    private void closeFile() throws IOException {
+        Disk.File open = file;
+        if (open != null) {
+            file = null;
+            try (open) {
+                open.sync();
+            }
+        }
+    }
+
+    private void appendRecord(ByteBuffer payload) throws IOException {
+        BackupRecordHeader record = BackupRecordHeader.decode(payload);
+        unsyncedBytes += payload.remaining();
+        journal()
+                .append(
+                        record.type(),
+                        record.group(),
+                        record.baseOffset(),
+                        record.lastOffset(),
+                        record.epoch(),
+                        payload,
+                        true);
+        if (unsyncedBytes >= SYNC_INTERVAL_BYTES) {
+            unsyncedBytes = 0;
+            journal().flush();
+            journal().sync();
+        }
+    }
+
+    private SegmentedJournal journal() throws IOException {
+        SegmentedJournal opened = journal;
+        if (opened == null) {
+            opened = SegmentedJournal.open(new JournalConfig(header.segmentBytes(), 0), platform);
+            opened.replay(
+                    (type, group, baseOffset, lastOffset, epoch, recordEnd, bytes) ->
+                            Check.that(false, "a new journal has no records"));
+            journal = opened;
+        }
+        return opened;
+    }
+}

@@ -1,0 +1,209 @@
+package io.mainstay.server.backup;
+
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.platform.Clock;
+import io.mainstay.platform.Threads;
+import io.mainstay.platform.real.Directories;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Makes backups by itself, at some hours of the day, and keeps the latest of them. The files say when one was made last, so a node that was off at the hour makes it when it
+/// starts, and the first one at once.
+///
+/// A file gets its name when all of it is written, synced and read again: whatever bears the name is a whole backup.
+public final class BackupScheduler implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
+    private static final String PARTIAL_SUFFIX = ".part";
+    private static final int BUFFER_BYTES = 1 << 20;
+    private static final DateTimeFormatter TIMESTAMP_FORMAT = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssX");
+
+    /// @param folder gets the backups; made if missing
+    /// @param hours of the day at which one is made, 0 to 23, in `zone`
+    /// @param keep how many stay, at least 1
+    public record Plan(Path directory, SortedSet<Integer> hours, int keep, ZoneId zone) {
+
+        /// What the settings ask for; empty if the node makes none.
+        public static Optional<Plan> of(SettingValues settings) {
+            SortedSet<Integer> hours = new TreeSet<>();
+            settings.list("backup.hours").forEach(hour -> hours.add(Integer.valueOf(hour)));
+            return settings.path("backup.folder")
+                    .map(
+                            directory ->
+                                    new Plan(
+                                            directory.toAbsolutePath(),
+                                            hours,
+                                            settings.intValue("backup.keep"),
+                                            ZoneId.systemDefault()));
+        }
+    }
+
+    /// Writes one backup.
+    @FunctionalInterface
+    public interface Source {
+        /// @throws IOException with a sentence for people
+        void write(OutputStream to) throws IOException;
+    }
+
+    private final Plan plan;
+    private final Source source;
+    private final Clock clock;
+    private final String prefix;
+    private volatile String failure = "";
+    private Instant nextAttempt = Instant.MIN;
+    private Threads.Handle task = () -> {};
+
+    /// @param node its name, which begins the names of the files
+    BackupScheduler(Plan plan, String node, Source source, Clock clock) {
+        this.plan = plan;
+        this.source = source;
+        this.clock = clock;
+        this.prefix = "mainstay-" + node.replaceAll("[^\\p{L}\\p{N}._-]", "_") + "-";
+    }
+
+    /// Begins to look at the clock.
+    public static BackupScheduler start(
+            Plan plan, String node, NodeBackupWriter writer, Clock clock, Threads threads) {
+        BackupScheduler schedule = new BackupScheduler(plan, node, writer::write, clock);
+        schedule.task = threads.every("mainstay-backups", CHECK_INTERVAL, schedule::runIfDue);
+        return schedule;
+    }
+
+    /// Why the last one that was due is not there, a part of a sentence; empty if it is.
+    public String failure() {
+        return failure;
+    }
+
+    /// Makes a backup if one is due.
+    void runIfDue() {
+        Instant now = Instant.ofEpochMilli(clock.wallMs());
+        if (now.isBefore(nextAttempt)) {
+            return;
+        }
+        try {
+            Directories.create(plan.directory());
+            List<Path> backups = listBackups();
+            if (backups.isEmpty() || createdAt(backups.getLast()).isBefore(lastDue(now))) {
+                Path file = createBackup(now);
+                LOG.info("a backup was made: {}, {} bytes", file, Files.size(file));
+                removeOld();
+            }
+            failure = "";
+        } catch (IOException | RuntimeException e) {
+            failure = String.valueOf(e.getMessage());
+            nextAttempt = now.plus(RETRY_DELAY);
+            LOG.warn("the backup that was due could not be made in {}: {}", plan.directory(), failure);
+        }
+    }
+
+    /// The latest of the hours that has come.
+    private Instant lastDue(Instant now) {
+        ZonedDateTime hour = now.atZone(plan.zone()).truncatedTo(ChronoUnit.HOURS);
+        while (!plan.hours().contains(hour.getHour())) {
+            hour = hour.minusHours(1);
+        }
+        return hour.toInstant();
+    }
+
+    private Path createBackup(Instant now) throws IOException {
+        Path partial =
+                Files.createTempFile(
+                        plan.directory(),
+                        prefix,
+                        PARTIAL_SUFFIX,
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-------")));
+        try {
+            try (FileChannel file = FileChannel.open(partial, Set.of(StandardOpenOption.WRITE));
+                    OutputStream to =
+                            new BufferedOutputStream(
+                                    Channels.newOutputStream(file), BUFFER_BYTES)) {
+                source.write(to);
+                to.flush();
+                file.force(true);
+            }
+            try (InputStream written =
+                    new BufferedInputStream(Files.newInputStream(partial), BUFFER_BYTES)) {
+                BackupRestorer.verify(written, partial.toString());
+            }
+            Path target =
+                    plan.directory()
+                            .resolve(prefix + TIMESTAMP_FORMAT.format(now.atZone(ZoneOffset.UTC)) + ".backup");
+            Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+            // Before older backups are deleted.
+            Directories.syncParent(target);
+            return target;
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private void removeOld() throws IOException {
+        List<Path> backups = listBackups();
+        for (Path old : backups.subList(0, Math.max(0, backups.size() - plan.keep()))) {
+            Files.deleteIfExists(old);
+        }
+    }
+
+    /// This node's own, the oldest first. Other files of the folder are nobody's business here.
+    private List<Path> listBackups() throws IOException {
+        try (Stream<Path> files = Files.list(plan.directory())) {
+            return files.filter(file -> parseTime(file).isPresent())
+                    .sorted(Comparator.comparing(BackupScheduler.this::createdAt))
+                    .toList();
+        }
+    }
+
+    private Instant createdAt(Path file) {
+        return parseTime(file).orElseThrow();
+    }
+
+    private Optional<Instant> parseTime(Path file) {
+        String name = file.getFileName().toString();
+        if (!name.startsWith(prefix) || !name.endsWith(".backup")) {
+            return Optional.empty();
+        }
+        try {
+            String time = name.substring(prefix.length(), name.length() - ".backup".length());
+            return Optional.of(ZonedDateTime.parse(time, TIMESTAMP_FORMAT).toInstant());
+        } catch (java.time.DateTimeException notATimestamp) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}

@@ -1,0 +1,173 @@
+package io.mainstay.server.backup;
+
+import io.mainstay.common.backup.BackupHeader;
+import io.mainstay.common.backup.BackupFrame;
+import io.mainstay.common.backup.BackupFrameWriter;
+import io.mainstay.head.base.NodeBackup;
+import io.mainstay.kernel.group.SnapshotLoadPolicy;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.journal.RecordType;
+import io.mainstay.platform.Platform;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.function.Consumer;
+
+/// Copies a running node as a power cut at one moment would leave it.
+///
+/// First come the files that snapshots need, then the journal up to a position that is synced. The kernel keeps both meanwhile, see [RaftGroups#keepFiles], and
+/// clients are served as ever. As one position cuts the logs of all raft groups, nothing that was answered before is missing in one and there in another. A node of
+/// several first waits until it has what the others answered.
+public final class NodeBackupWriter implements NodeBackup {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeBackupWriter.class);
+
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Path directory;
+    private final String node;
+    private final String version;
+    private final RaftGroups groups;
+    private final Journal journal;
+    private final Platform platform;
+
+    public NodeBackupWriter(
+            Path directory,
+            String node,
+            String version,
+            RaftGroups groups,
+            Journal journal,
+            Platform platform) {
+        this.directory = directory;
+        this.node = node;
+        this.version = version;
+        this.groups = groups;
+        this.journal = journal;
+        this.platform = platform;
+    }
+
+    @Override
+    public void write(OutputStream to, Consumer<@Nullable IOException> onDone) {
+        platform.threads()
+                .start(
+                        "mainstay-backup",
+                        () -> {
+                            IOException failure = null;
+                            try {
+                                write(to);
+                            } catch (IOException e) {
+                                failure = e;
+                            } catch (RuntimeException | Error e) {
+                                LOG.error("a backup failed", e);
+                                failure = new IOException("the backup failed: " + e, e);
+                            }
+                            onDone.accept(failure);
+                        });
+    }
+
+    /// Writes one and returns when it is whole.
+    void write(OutputStream to) throws IOException {
+        SnapshotLoadPolicy.requireLoaded(groups);
+        if (!groups.isStandalone()) {
+            if (groups.hosted(GroupKind.QUEUES).isEmpty()) {
+                throw new IOException(
+                        "this node has no copy of the cluster's queues: make the backup at one that has, 'mainstay cluster status --groups' names it");
+            }
+            try {
+                groups.awaitCaughtUp(CATCH_UP_TIMEOUT);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted", e);
+            }
+        }
+        try (Closeable retention = groups.pinFiles()) {
+            BackupFrameWriter frames = new BackupFrameWriter(to);
+            frames.write(BackupFrame.Type.HEAD, header().encode());
+            try {
+                writeContent(frames);
+            } catch (IOException e) {
+                frames.write(
+                        BackupFrame.Type.FAILED,
+                        StandardCharsets.UTF_8.encode(String.valueOf(e.getMessage())));
+                throw e;
+            }
+        }
+    }
+
+    private void writeContent(BackupFrameWriter frames) throws IOException {
+        BackupFileCopier files = new BackupFileCopier(directory);
+        long end;
+        do {
+            files.copyNewFiles(frames);
+            end = journal.synced();
+            // A snapshot that came meanwhile may be the one that the journal speaks of.
+        } while (files.hasNewFiles());
+        try {
+            journal.replay(end, new RecordCopier(frames));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        frames.write(BackupFrame.Type.END);
+        LOG.info("a backup was made of the journal up to position {}", end);
+    }
+
+    private BackupHeader header() {
+        var journalStats = journal.stats();
+        return new BackupHeader(
+                Instant.ofEpochMilli(platform.clock().wallMs())
+                        .truncatedTo(ChronoUnit.SECONDS)
+                        .toString(),
+                node,
+                version,
+                groups.clusterId(),
+                journalStats.segmentBytes(),
+                (long) journalStats.segments() * journalStats.segmentBytes(),
+                groups.isStandalone());
+    }
+
+    private final class RecordCopier implements Journal.ReplayHandler {
+
+        private final BackupFrameWriter frames;
+
+        RecordCopier(BackupFrameWriter frames) {
+            this.frames = frames;
+        }
+
+        @Override
+        public void onRecord(
+                RecordType type,
+                int group,
+                long baseOffset,
+                long lastOffset,
+                int epoch,
+                long recordEnd,
+                ByteBuffer payload) {
+            try {
+                if (journal.isFull()) {
+                    throw new IOException(
+                            "the disk of the node became full while the backup was made, which keeps old files of the journal: free space (disk.watermark-bytes), and make it again");
+                }
+                frames.write(
+                        BackupFrame.Type.RECORD,
+                        BackupRecordHeader.encode(type, group, baseOffset, lastOffset, epoch),
+                        payload);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}

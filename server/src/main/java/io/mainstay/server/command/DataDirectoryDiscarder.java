@@ -1,0 +1,89 @@
+package io.mainstay.server.command;
+
+import io.mainstay.kernel.cluster.ClusterDirectory;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.real.RealPlatform;
+import io.mainstay.server.config.DataDirectoryValidator;
+import io.mainstay.server.config.NodeConfig;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Puts aside what is in a data directory that cannot go into the cluster that its node is to join: into a folder beside, where people may look at it and delete it.
+///
+/// The same command line stays good: once the node has joined there is nothing to put aside any more.
+final class DataDirectoryDiscarder {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryDiscarder.class);
+    private static final String LOCK = "lock";
+    private static final String LOST_AND_FOUND = "lost+found";
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+
+    private DataDirectoryDiscarder() {}
+
+    /// Does nothing if the directory is empty, or that of a member.
+    ///
+    /// @throws IOException with a sentence for people
+    static void discardIfObsolete(NodeConfig config) throws IOException {
+        Path directory = config.dataDir();
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        Platform platform = RealPlatform.at(directory);
+        boolean joins = !config.values().text("cluster.join").isEmpty();
+        boolean obsolete =
+                ClusterDirectory.wasRemoved(platform.disk())
+                        || joins && ClusterDirectory.hasOwnCluster(platform);
+        if (!obsolete) {
+            return;
+        }
+        Closeable lock = platform.disk().tryLock(LOCK);
+        if (lock == null) {
+            throw new IOException("another node runs on the data directory " + directory);
+        }
+        try (lock) {
+            // A crash in between leaves a directory on which no node starts, and the same line goes
+            // on.
+            ClusterDirectory.markRemoved(platform.disk());
+            Path target =
+                    Files.createDirectories(
+                            directory.resolve(
+                                    DataDirectoryValidator.DISCARDED_PREFIX
+                                            + TIME.format(
+                                                    Instant.ofEpochMilli(
+                                                            platform.clock().wallMs()))));
+            for (Path entry : entries(directory)) {
+                Files.move(entry, target.resolve(entry.getFileName()));
+            }
+            ClusterDirectory.clearRemoved(platform.disk());
+            LOG.warn(
+                    "what was in the data directory is in {} from here on: delete it when nobody needs it",
+                    target);
+        }
+    }
+
+    private static List<Path> entries(Path directory) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.filter(
+                            entry -> {
+                                String name = entry.getFileName().toString();
+                                return !name.equals(LOCK)
+                                        && !name.equals(LOST_AND_FOUND)
+                                        && !name.equals(ClusterDirectory.REMOVED)
+                                        && !name.startsWith(DataDirectoryValidator.DISCARDED_PREFIX);
+                            })
+                    .toList();
+        }
+    }
+}

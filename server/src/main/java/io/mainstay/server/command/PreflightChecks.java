@@ -1,0 +1,133 @@
+package io.mainstay.server.command;
+
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.journal.JournalConfig;
+import io.mainstay.kernel.journal.JournalVerifier;
+import io.mainstay.kernel.journal.VerifyReport;
+import io.mainstay.platform.real.FileDisk;
+import io.mainstay.server.config.DataDirectoryValidator;
+import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.config.TlsFileValidator;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What `mainstay start` would refuse although every value is allowed: files, addresses, ports and the data directory are looked at, and none is changed.
+final class PreflightChecks {
+
+    private final NodeConfig config;
+    private final List<String> problems = new ArrayList<>();
+
+    private PreflightChecks(NodeConfig config) {
+        this.config = config;
+    }
+
+    /// @param running whether a node runs on the data directory; its ports and its journal are not looked at then
+    record Result(List<String> problems, boolean running) {}
+
+    static Result run(NodeConfig config) {
+        return new PreflightChecks(config).checkAll();
+    }
+
+    private Result checkAll() {
+        TlsFileValidator.findProblem(config).ifPresent(problems::add);
+        DataDirectoryValidator.findProblem(config.dataDir()).ifPresent(problems::add);
+        boolean running = isRunning(config.dataDir().resolve("lock"));
+        if (checkAddress() && !running) {
+            checkPorts();
+        }
+        try {
+            checkDirectory(running);
+        } catch (IOException unreadable) {
+            problems.add("data.dir: " + unreadable.getMessage());
+        }
+        return new Result(List.copyOf(problems), running);
+    }
+
+    private static boolean isRunning(Path lock) {
+        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE);
+                FileLock acquired = channel.tryLock()) {
+            return acquired == null;
+        } catch (IOException noLockFile) {
+            return false;
+        }
+    }
+
+    private boolean checkAddress() {
+        try (Socket socket = new Socket()) {
+            socket.bind(new InetSocketAddress(InetAddress.getByName(config.bind()), 0));
+            return true;
+        } catch (UnknownHostException unknown) {
+            problems.add("bind: there is no address of the name " + config.bind());
+        } catch (IOException notLocal) {
+            problems.add("bind: %s is no address of this machine".formatted(config.bind()));
+        }
+        return false;
+    }
+
+    private void checkPorts() {
+        config.modules().heads().stream()
+                .filter(head -> head.isEnabled(config.values()) && !head.toleratesPortConflict(config.values()))
+                .flatMap(head -> head.ports().stream())
+                .filter(port -> port.isEnabled(config.values()) && port.port(config.values()) != 0)
+                .forEach(port -> checkPort(port.id() + ".port", port.port(config.values())));
+    }
+
+    private void checkPort(String key, int port) {
+        // Bound and never listening: nobody can connect meanwhile.
+        try (Socket socket = new Socket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(InetAddress.getByName(config.bind()), port));
+        } catch (IOException inUse) {
+            problems.add(
+                    "%s: %s:%d cannot be listened on: %s"
+                            .formatted(key, config.bind(), port, inUse.getMessage()));
+        }
+    }
+
+    private void checkDirectory(boolean running) throws IOException {
+        Path directory = config.dataDir();
+        boolean initialized = Files.isRegularFile(directory.resolve("identity"));
+        if (!initialized) {
+            if (config.isExposed()) {
+                problems.add(
+                        "bind: other machines can reach %s, and there are no users yet: 'mainstay user init' makes the first"
+                                .formatted(config.bind()));
+            }
+            return;
+        }
+        FileDisk disk = new FileDisk(directory);
+        try {
+            RaftGroups.dataGroups(disk, config.dataGroups());
+        } catch (IOException mismatch) {
+            problems.add("data.dir: " + mismatch.getMessage());
+        }
+        if (running) {
+            return;
+        }
+        VerifyReport journal = JournalVerifier.verify(disk);
+        try {
+            JournalVerifier.checkSize(
+                    disk,
+                    new JournalConfig(
+                            config.journal().segmentBytes(), config.journal().watermarkBytes()));
+        } catch (IOException mismatch) {
+            problems.add("data.dir: " + mismatch.getMessage());
+        }
+        if (!journal.isIntact()) {
+            problems.add(
+                    "data.dir: the journal is damaged; 'mainstay journal verify --data %s' says where"
+                            .formatted(directory));
+        }
+    }
+}

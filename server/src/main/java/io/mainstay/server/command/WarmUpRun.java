@@ -1,0 +1,78 @@
+package io.mainstay.server.command;
+
+import io.mainstay.server.config.ConfigException;
+import io.mainstay.server.config.ConfigLoader;
+import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.node.LoggingSetup;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Touches the classes of the usual commands and of a node while the cache of loaded classes is recorded.
+final class WarmUpRun {
+
+    private WarmUpRun() {}
+
+    static void run(CommandSpec root, NodeStarter starter) {
+        try {
+            Path directory = Files.createTempDirectory("mainstay-warm-up");
+            LoggingSetup.configure(false, "INFO");
+            try (StartedNode node = starter.start(temporaryConfig(directory))) {
+                runCommands(root.commandLine(), Objects.requireNonNull(node.addresses().get("http")));
+            } finally {
+                deleteRecursively(directory);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void runCommands(CommandLine line, String server) {
+        PrintWriter out = line.getOut();
+        PrintWriter err = line.getErr();
+        PrintWriter discard = new PrintWriter(Writer.nullWriter());
+        line.setOut(discard).setErr(discard);
+        line.execute("--help");
+        line.execute("status", "--server", server);
+        line.execute("registry", "services", "--server", server);
+        line.execute("user", "list", "--server", server);
+        line.execute("config", "show", "--effective");
+        line.setOut(out).setErr(err);
+    }
+
+    /// A node that is in nobody's way.
+    private static NodeConfig temporaryConfig(Path directory) {
+        Map<String, String> flags = new HashMap<>();
+        flags.put("data.dir", directory.toString());
+        flags.put("journal.segment-bytes", "16MiB");
+        ServerModules.MAINSTAY.heads().stream()
+                .flatMap(head -> head.ports().stream())
+                .forEach(port -> flags.put(port.id() + ".port", "0"));
+        try {
+            return ConfigLoader.load(null, flags, Map.of());
+        } catch (ConfigException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static void deleteRecursively(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

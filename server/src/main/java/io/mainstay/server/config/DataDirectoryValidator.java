@@ -1,0 +1,49 @@
+package io.mainstay.server.config;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// Whether a node can keep its data where the configuration says.
+public final class DataDirectoryValidator {
+
+    /// A file that is there from the beginning of a restore to its end.
+    public static final String RESTORE_UNFINISHED = "restore-unfinished";
+
+    /// Folders of that name and a time have what was put aside; nothing reads them.
+    public static final String DISCARDED_PREFIX = "discarded-";
+
+    private DataDirectoryValidator() {}
+
+    /// A sentence that names the key, the path and what is in the way, or nothing if all is well. Nothing is made.
+    public static Optional<String> findProblem(Path directory) {
+        Path target = directory.toAbsolutePath().normalize();
+        Path existing = target;
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        if (!Files.isDirectory(existing)) {
+            return Optional.of("data.dir: %s is a file, not a directory".formatted(existing));
+        }
+        if (Files.exists(target.resolve(RESTORE_UNFINISHED))) {
+            return Optional.of(
+                    "data.dir: a restore into %s did not come to its end: give the same 'mainstay restore' again, or delete the directory"
+                            .formatted(target));
+        }
+        String user = System.getProperty("user.name");
+        Path lock = target.resolve("lock");
+        if (Files.exists(lock) && !Files.isWritable(lock)) {
+            return Optional.of(
+                    "data.dir: %s cannot be written by the user %s; another user has started a node there"
+                            .formatted(lock, user));
+        }
+        if (Files.isWritable(existing) && Files.isExecutable(existing)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                existing.equals(target)
+                        ? "data.dir: %s cannot be written by the user %s".formatted(target, user)
+                        : "data.dir: %s cannot be made, since the user %s may not write to %s"
+                                .formatted(target, user, existing));
+    }
+}

@@ -1,0 +1,51 @@
+package io.mainstay.server.config;
+
+import io.mainstay.common.Check;
+import io.mainstay.common.setting.Setting;
+import io.mainstay.common.setting.SettingValues;
+
+import java.util.List;
+import java.util.Map;
+
+/// The checked value of every key with its origin.
+public final class ResolvedConfig implements SettingValues {
+
+    private final SettingsCatalog settings;
+    private final Map<String, Value> values;
+
+    ResolvedConfig(SettingsCatalog settings, Map<String, Value> values) {
+        this.settings = settings;
+        this.values = values;
+    }
+
+    /// @param text as written, already checked against `setting`
+    public record Value(Setting setting, String text, ConfigOrigin origin) {}
+
+    public SettingsCatalog settings() {
+        return settings;
+    }
+
+    /// In the order of [Settings#all()].
+    public List<Value> all() {
+        return settings.all().stream().map(setting -> value(setting.key())).toList();
+    }
+
+    public Value value(String key) {
+        return Check.present(values.get(key), "no setting %s", key);
+    }
+
+    @Override
+    public Setting setting(String key) {
+        return value(key).setting();
+    }
+
+    @Override
+    public boolean isExplicitlySet(String key) {
+        return value(key).origin().layer() != ConfigOrigin.Layer.DEFAULT;
+    }
+
+    @Override
+    public String text(String key) {
+        return value(key).text();
+    }
+}

@@ -1,0 +1,182 @@
+package io.mainstay.server.config;
+
+import io.mainstay.server.config.ConfigOrigin.Layer;
+
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// One YAML file, nested or with dotted keys, as flat keys with `file:line`. Only the tree is composed: no tag makes an object.
+final class YamlConfigReader {
+
+    private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_DEPTH = 50;
+
+    private final Path file;
+    private final Sink sink;
+    private final List<ConfigProblem> problems;
+    private final Map<String, Integer> lines = new HashMap<>();
+
+    private YamlConfigReader(Path file, Sink sink, List<ConfigProblem> problems) {
+        this.file = file;
+        this.sink = sink;
+        this.problems = problems;
+    }
+
+    interface Sink {
+        void accept(String key, String text, ConfigOrigin origin);
+    }
+
+    static void read(Path file, Sink sink, List<ConfigProblem> problems) {
+        new YamlConfigReader(file, sink, problems).read();
+    }
+
+    private void read() {
+        LoadSettings settings =
+                LoadSettings.builder()
+                        .setLabel(file.toString())
+                        .setCodePointLimit(MAX_BYTES)
+                        .setMaxAliasesForCollections(0)
+                        .build();
+        try {
+            String text = readText();
+            if (text != null && isShallow(settings, text)) {
+                new Compose(settings).composeString(text).ifPresent(this::readDocument);
+            }
+        } catch (NoSuchFileException missing) {
+            report(file.toString(), 0, "the configuration file does not exist");
+        } catch (IOException e) {
+            report(file.toString(), 0, "the configuration file cannot be read: " + e.getMessage());
+        } catch (MarkedYamlEngineException e) {
+            int line = e.getProblemMark().map(Mark::getLine).orElse(-1) + 1;
+            report("", line, "this is not YAML: " + e.getProblem());
+        } catch (YamlEngineException e) {
+            report("", 0, "this is not YAML: " + e.getMessage());
+        }
+    }
+
+    /// Reports a file that is nested too deeply: composing its tree would recurse.
+    private boolean isShallow(LoadSettings settings, String text) {
+        int depth = 0;
+        for (Event event : new Parse(settings).parseString(text)) {
+            if (event instanceof CollectionEndEvent) {
+                depth--;
+            } else if (event instanceof CollectionStartEvent && ++depth > MAX_DEPTH) {
+                int line = event.getStartMark().map(Mark::getLine).orElse(-1) + 1;
+                report("", line, "the file is nested more than " + MAX_DEPTH + " levels deep");
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// The file without the mark that Windows puts in front; null if it is in another encoding than UTF-8, which is told.
+    private @Nullable String readText() throws IOException {
+        if (Files.isDirectory(file)) {
+            throw new IOException("it is a directory");
+        }
+        if (Files.size(file) > MAX_BYTES) {
+            throw new IOException("it has more than 1 MiB");
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        ByteBuffer remaining = ByteBuffer.wrap(bytes);
+        CharBuffer text = CharBuffer.allocate(bytes.length + 1);
+        boolean utf8 = !StandardCharsets.UTF_8.newDecoder().decode(remaining, text, true).isError();
+        text.flip();
+        // Text in UTF-16 is full of zeros, and may be proper UTF-8 all the same.
+        if (!utf8 || text.toString().indexOf('\0') >= 0) {
+            int line = 1 + (int) text.chars().filter(character -> character == '\n').count();
+            report(
+                    file.toString(),
+                    utf8 ? 0 : line,
+                    "the configuration file is not in UTF-8: save it in that encoding");
+            return null;
+        }
+        return text.length() > 0 && text.charAt(0) == '\uFEFF'
+                ? text.subSequence(1, text.length()).toString()
+                : text.toString();
+    }
+
+    private void readDocument(Node root) {
+        if (root instanceof MappingNode mapping) {
+            readMapping(mapping, "");
+        } else {
+            report("", line(root), "a mapping of keys to values is expected");
+        }
+    }
+
+    private void readMapping(MappingNode mapping, String prefix) {
+        for (NodeTuple entry : mapping.getValue()) {
+            if (entry.getKeyNode() instanceof ScalarNode key) {
+                readValue(prefix + key.getValue(), entry.getValueNode());
+            } else {
+                report(prefix, line(entry.getKeyNode()), "a key must be a word");
+            }
+        }
+    }
+
+    private void readValue(String key, Node node) {
+        switch (node) {
+            case MappingNode nested -> readMapping(nested, key + ".");
+            case ScalarNode scalar -> emit(key, scalar.getValue(), node);
+            case SequenceNode sequence -> {
+                List<String> entries = new ArrayList<>();
+                for (Node entry : sequence.getValue()) {
+                    if (entry instanceof ScalarNode scalar) {
+                        entries.add(scalar.getValue());
+                    } else {
+                        report(key, line(entry), key + " takes a list of plain values");
+                    }
+                }
+                emit(key, String.join(",", entries), node);
+            }
+            default -> report(key, line(node), "aliases are not supported");
+        }
+    }
+
+    /// Nested and dotted keys meet here.
+    private void emit(String key, String text, Node node) {
+        Integer first = lines.putIfAbsent(key, line(node));
+        if (first == null) {
+            sink.accept(key, text, origin(line(node)));
+        } else {
+            report(key, line(node), key + " is given twice, in line " + first + " and here");
+        }
+    }
+
+    private void report(String key, int line, String message) {
+        problems.add(new ConfigProblem(key, origin(line), message));
+    }
+
+    private ConfigOrigin origin(int line) {
+        return new ConfigOrigin(Layer.FILE, line == 0 ? file.toString() : file + ":" + line);
+    }
+
+    private static int line(Node node) {
+        return node.getStartMark().map(Mark::getLine).orElse(-1) + 1;
+    }
+}

@@ -1,0 +1,61 @@
+package io.mainstay.server.history;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/// A file that may break: who uses it goes on in memory, and one hears why, once. Not thread-safe.
+final class BestEffortFile<T extends Closeable> implements Closeable {
+
+    interface Opener<T> {
+        T open() throws IOException;
+    }
+
+    interface Operation<T> {
+        void apply(T file) throws IOException;
+    }
+
+    private final Consumer<IOException> onFailure;
+    private @Nullable T file;
+
+    private BestEffortFile(Consumer<IOException> onFailure) {
+        this.onFailure = onFailure;
+    }
+
+    static <T extends Closeable> BestEffortFile<T> open(Opener<T> opener, Consumer<IOException> onFailure) {
+        BestEffortFile<T> result = new BestEffortFile<>(onFailure);
+        try {
+            result.file = opener.open();
+        } catch (IOException e) {
+            onFailure.accept(e);
+        }
+        return result;
+    }
+
+    void use(Operation<T> operation) {
+        T open = file;
+        if (open != null) {
+            try {
+                operation.apply(open);
+            } catch (IOException e) {
+                close();
+                onFailure.accept(e);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        T open = file;
+        file = null;
+        if (open != null) {
+            try {
+                open.close();
+            } catch (IOException e) {
+                onFailure.accept(e);
+            }
+        }
+    }
+}

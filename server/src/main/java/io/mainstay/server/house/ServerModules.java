@@ -1,0 +1,77 @@
+package io.mainstay.server.house;
+
+import io.mainstay.access.service.AccessDomain;
+import io.mainstay.coordination.service.CoordinationDomain;
+import io.mainstay.gateway.service.GatewayDomain;
+import io.mainstay.head.amqp.AmqpHeadFactory;
+import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.dtm.DtmGrpcHeadFactory;
+import io.mainstay.head.dtm.DtmHeadFactory;
+import io.mainstay.head.eureka.EurekaHeadFactory;
+import io.mainstay.head.gateway.GatewayHeadFactory;
+import io.mainstay.head.grpc.GrpcHeadFactory;
+import io.mainstay.head.http.HttpHeadFactory;
+import io.mainstay.head.kafka.KafkaHeadFactory;
+import io.mainstay.head.rabbitmq.RabbitHeadFactory;
+import io.mainstay.head.rabbitmq.RabbitMetricsHeadFactory;
+import io.mainstay.head.seata.SeataHeadFactory;
+import io.mainstay.head.zookeeper.ZooKeeperHeadFactory;
+import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.log.service.TopicsDomain;
+import io.mainstay.messaging.service.MessagingDomain;
+import io.mainstay.registry.service.RegistryDomain;
+import io.mainstay.transactions.service.TransactionDomain;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// What a program is made of. Whoever adds a domain or a head adds a line here; no other file of the server knows it.
+///
+/// @param domains in the order in which they start: one may use the api of those before it
+/// @param heads in the order in which they start and are shown
+public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads) {
+
+    /// Mainstay.
+    public static final ServerModules MAINSTAY =
+            new ServerModules(
+                    List.of(
+                            AccessDomain.factory(),
+                            RegistryDomain.factory(),
+                            MessagingDomain.factory(),
+                            TopicsDomain.factory(),
+                            CoordinationDomain.factory(),
+                            GatewayDomain.factory(),
+                            TransactionDomain.factory()),
+                    List.of(
+                            new HttpHeadFactory(),
+                            new EurekaHeadFactory(),
+                            new GrpcHeadFactory(),
+                            new AmqpHeadFactory(),
+                            new GatewayHeadFactory(),
+                            new RabbitHeadFactory(),
+                            new RabbitMetricsHeadFactory(),
+                            new KafkaHeadFactory(),
+                            new ZooKeeperHeadFactory(),
+                            new DtmHeadFactory(),
+                            new DtmGrpcHeadFactory(),
+                            new SeataHeadFactory()));
+
+    public ServerModules {
+        domains = List.copyOf(domains);
+        heads = List.copyOf(heads);
+    }
+
+    /// The same with one more head.
+    public ServerModules with(HeadFactory head) {
+        List<HeadFactory> more = new ArrayList<>(heads);
+        more.add(head);
+        return new ServerModules(domains, more);
+    }
+
+    /// The same with one more domain.
+    public ServerModules with(DomainFactory domain) {
+        List<DomainFactory> more = new ArrayList<>(domains);
+        more.add(domain);
+        return new ServerModules(more, heads);
+    }
+}

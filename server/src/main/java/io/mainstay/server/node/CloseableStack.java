@@ -1,0 +1,32 @@
+package io.mainstay.server.node;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// What was opened, to be closed in the reverse order. One that fails does not keep the others open. Not thread-safe.
+final class CloseableStack implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CloseableStack.class);
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    void add(AutoCloseable resource) {
+        resources.push(resource);
+    }
+
+    /// Idempotent.
+    @Override
+    public void close() {
+        while (!resources.isEmpty()) {
+            AutoCloseable resource = resources.pop();
+            try {
+                resource.close();
+            } catch (Exception e) {
+                LOG.warn("{} did not end in order", resource.getClass().getSimpleName(), e);
+            }
+        }
+    }
+}

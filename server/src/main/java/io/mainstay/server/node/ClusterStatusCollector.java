@@ -1,0 +1,137 @@
+package io.mainstay.server.node;
+
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.Impairment;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.peer.CallKind;
+import io.mainstay.platform.Clock;
+import io.mainstay.server.node.ClusterStatusSnapshot.Replica;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// Asks all nodes how their part of the cluster is, and answers the others. Thread-safe.
+final class ClusterStatusCollector {
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+
+    /// A replica that is behind is asked again after this time, then after twice as long, and so on.
+    private static final long FIRST_RECHECK_MS = 50;
+
+    /// The last such pause. A replica that takes longer than all of them, 3 s, counts as lagging.
+    private static final long LAST_RECHECK_MS = 1_600;
+
+    private final Supplier<Map<Integer, Set<Impairment>>> impairments;
+    private final ClusterManager cluster;
+    private final RaftGroups groups;
+    private final Clock clock;
+    private final String name;
+
+    /// @param name of this node, as its people named it
+    /// @param room what it has for copies of queues
+    ClusterStatusCollector(
+            ClusterManager cluster,
+            RaftGroups groups,
+            Clock clock,
+            String name,
+            Supplier<NodeCapacity> capacity,
+            Supplier<Map<Integer, Set<Impairment>>> impairments) {
+        this.impairments = impairments;
+        this.cluster = cluster;
+        this.groups = groups;
+        this.clock = clock;
+        this.name = name;
+        cluster.calls()
+                .serve(
+                        CallKind.CLUSTER,
+                        (node, request) ->
+                                CompletableFuture.completedFuture(
+                                        NodeReport.of(groups, clock.wallMs(), capacity.get()).write()));
+    }
+
+    /// A node that has not responded within two seconds is missing in the result. Takes some
+    /// seconds longer while a replica lags.
+    CompletableFuture<ClusterStatusSnapshot> collect() {
+        return collectOnce().thenCompose(
+                        first -> {
+                            Set<Replica> caughtUp = ConcurrentHashMap.newKeySet();
+                            return recheck(first, first.lagging(), caughtUp, FIRST_RECHECK_MS)
+                                    .thenApply(
+                                            done ->
+                                                    first.with(
+                                                            Set.copyOf(caughtUp),
+                                                            impairments.get()));
+                        });
+    }
+
+    /// Under load every follower is a few entries behind. It is in sync if it soon has what the
+    /// leader had in `first`, however many entries or bytes that is.
+    private CompletableFuture<Void> recheck(
+            ClusterStatusSnapshot first, Set<Replica> lagging, Set<Replica> caughtUp, long delayMs) {
+        if (caughtUp.containsAll(lagging) || delayMs > LAST_RECHECK_MS) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Executor later = CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS);
+        List<CompletableFuture<?>> requests = new ArrayList<>();
+        for (int node :
+                lagging.stream()
+                        .filter(each -> !caughtUp.contains(each))
+                        .map(Replica::node)
+                        .distinct()
+                        .toList()) {
+            requests.add(
+                    CompletableFuture.supplyAsync(() -> requestReport(node), later)
+                            .thenCompose(report -> report)
+                            .thenAccept(
+                                    report -> {
+                                        for (RaftGroupReport group : first.groups().values()) {
+                                            if (ClusterStatusSnapshot.hasApplied(report.groups(), group)) {
+                                                caughtUp.add(new Replica(node, group.id()));
+                                            }
+                                        }
+                                    }));
+        }
+        return CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new))
+                .thenCompose(all -> recheck(first, lagging, caughtUp, 2 * delayMs))
+                .exceptionally(unreachable -> null);
+    }
+
+    private CompletableFuture<NodeReport> requestReport(int node) {
+        return cluster.calls()
+                .call(node, CallKind.CLUSTER, ByteBuffer.allocate(0), REQUEST_TIMEOUT)
+                .thenApply(NodeReport::read)
+                .toCompletableFuture();
+    }
+
+    /// As [#take], within two seconds; a replica that is a single entry behind counts as lagging.
+    CompletableFuture<ClusterStatusSnapshot> collectOnce() {
+        Map<Integer, String> names = cluster.members().names();
+        names.putIfAbsent(groups.nodeId(), name);
+        Map<Integer, NodeReport> reports = new ConcurrentSkipListMap<>();
+        Map<Integer, Long> clocks = new ConcurrentSkipListMap<>();
+        long requestMs = clock.wallMs();
+        List<CompletableFuture<?>> requests = new ArrayList<>();
+        for (int node : names.keySet()) {
+            requests.add(
+                    requestReport(node)
+                            .thenAccept(
+                                    report -> {
+                                        reports.put(node, report);
+                                        clocks.put(node, report.clockOffsetMs(requestMs, clock.wallMs()));
+                                    })
+                            .exceptionally(unreachable -> null));
+        }
+        return CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new))
+                .thenApply(all -> ClusterStatusSnapshot.of(names, reports, clocks));
+    }
+}

@@ -1,0 +1,420 @@
+package io.mainstay.server.node;
+
+import io.mainstay.kernel.cluster.Impairment;
+import io.mainstay.kernel.peer.NodeDisplayNames;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// The cluster at one moment, as its nodes told it, and what follows from it.
+///
+/// @param names of all nodes, by number
+/// @param reports of the nodes that answered, by number
+/// @param clocks of these nodes: how many milliseconds each is ahead of the one that asked
+/// @param writtenBytes what they have written of each raft group, by node and group
+/// @param rooms what they have for copies of queues
+/// @param caughtUp replicas that were behind in `reports` and had applied all of that shortly after
+/// @param impairments of the nodes that have any
+record ClusterStatusSnapshot(
+        Map<Integer, String> names,
+        Map<Integer, List<RaftGroupReport>> reports,
+        Map<Integer, Long> clockOffsetsMs,
+        Map<Integer, Map<Integer, Long>> writtenBytes,
+        Map<Integer, NodeCapacity> capacities,
+        Set<Replica> caughtUp,
+        Map<Integer, Set<Impairment>> impairments) {
+
+    /// One node's member of one raft group.
+    record Replica(int node, int group) {}
+
+    ClusterStatusSnapshot(
+            Map<Integer, String> names,
+            Map<Integer, List<RaftGroupReport>> reports,
+            Map<Integer, Long> clockOffsetsMs,
+            Map<Integer, Map<Integer, Long>> writtenBytes,
+            Map<Integer, NodeCapacity> capacities) {
+        this(names, reports, clockOffsetsMs, writtenBytes, capacities, Set.of(), Map.of());
+    }
+
+    ClusterStatusSnapshot with(Set<Replica> laterCaughtUp, Map<Integer, Set<Impairment>> impaired) {
+        return new ClusterStatusSnapshot(
+                names, reports, clockOffsetsMs, writtenBytes, capacities, laterCaughtUp, impaired);
+    }
+
+    static ClusterStatusSnapshot of(
+            Map<Integer, String> names,
+            Map<Integer, NodeReport> reports,
+            Map<Integer, Long> clockOffsetsMs) {
+        Map<Integer, List<RaftGroupReport>> groupReports = new TreeMap<>();
+        Map<Integer, Map<Integer, Long>> bytes = new TreeMap<>();
+        Map<Integer, NodeCapacity> capacities = new TreeMap<>();
+        reports.forEach(
+                (node, report) -> {
+                    groupReports.put(node, report.groups());
+                    bytes.put(node, report.writtenBytes());
+                    capacities.put(node, report.capacity());
+                });
+        return new ClusterStatusSnapshot(names, groupReports, clockOffsetsMs, bytes, capacities);
+    }
+
+    /// More than a clock that is kept right ever differs.
+    private static final long MAX_CLOCK_SKEW_MS = 1_000;
+
+    /// Each raft group as its leader tells it, or who heard of the newest term.
+    Map<Integer, RaftGroupReport> groups() {
+        Map<Integer, RaftGroupReport> groups = new TreeMap<>();
+        reports.forEach(
+                (node, groupReports) ->
+                        groupReports.forEach(
+                                each ->
+                                        groups.merge(
+                                                each.id(),
+                                                each,
+                                                (one, other) ->
+                                                        isMoreAuthoritative(node, other, one)
+                                                                ? other
+                                                                : one)));
+        return groups;
+    }
+
+    private static boolean isMoreAuthoritative(int node, RaftGroupReport reported, RaftGroupReport known) {
+        return reported.term() > known.term() || reported.term() == known.term() && reported.leader() == node;
+    }
+
+    /// Entries that the node has not applied yet, over all groups.
+    long lag(int node) {
+        Map<Integer, RaftGroupReport> groups = groups();
+        return reports.getOrDefault(node, List.of()).stream()
+                .mapToLong(
+                        item -> {
+                            RaftGroupReport best = groups.get(item.id());
+                            return best == null ? 0 : Math.max(0, best.end() - 1 - item.applied());
+                        })
+                .sum();
+    }
+
+    /// The node that decides in a group; -1 if there is none, or if it is away and nobody has taken its place yet.
+    int leader(RaftGroupReport group) {
+        return reports.containsKey(group.leader()) ? group.leader() : -1;
+    }
+
+    /// Entries of one group that each of its nodes has not applied yet, by number; of those that answered.
+    Map<Integer, Long> lag(RaftGroupReport group) {
+        Map<Integer, Long> behind = new TreeMap<>();
+        reports.forEach(
+                (node, groupReports) ->
+                        groupReports.stream()
+                                .filter(item -> item.id() == group.id())
+                                .forEach(
+                                        item ->
+                                                behind.put(
+                                                        node,
+                                                        Math.max(
+                                                                0,
+                                                                group.end() - 1 - item.applied()))));
+        return behind;
+    }
+
+    /// Bytes of entries that the group's leader has written since it started.
+    long writtenByLeader(RaftGroupReport group) {
+        return writtenBytes.getOrDefault(group.leader(), Map.of()).getOrDefault(group.id(), 0L);
+    }
+
+    /// Whether a node has copies of what queues hold, or had them when it was heard last.
+    boolean hasDataReplicas(int node) {
+        return reports.getOrDefault(node, List.of()).stream().anyMatch(RaftGroupReport::isDataGroup)
+                || groups().values().stream()
+                        .anyMatch(group -> group.isDataGroup() && group.voters().contains(node));
+    }
+
+    boolean isDiskLow(int node) {
+        return impairments.getOrDefault(node, Set.of()).contains(Impairment.DISK_LOW);
+    }
+
+    NodeCapacity capacity(int node) {
+        return capacities.getOrDefault(node, NodeCapacity.UNKNOWN);
+    }
+
+    int leaderCount(int node) {
+        return (int) groups().values().stream().filter(group -> group.leader() == node).count();
+    }
+
+    /// How many more voters the group could lose, if `without` is lost; below 0 it stands still.
+    private int faultTolerance(RaftGroupReport group, Set<Integer> without) {
+        long inSync =
+                group.voters().stream()
+                        .filter(voter -> !without.contains(voter) && isInSync(voter, group))
+                        .count();
+        return (int) inSync - (group.voters().size() / 2 + 1);
+    }
+
+    /// Whether a node has applied all that the group's leader had applied when the picture was
+    /// taken, then or shortly after.
+    boolean isInSync(int node, RaftGroupReport group) {
+        return caughtUp.contains(new Replica(node, group.id()))
+                || hasApplied(reports.getOrDefault(node, List.of()), group);
+    }
+
+    /// @param report of one node
+    static boolean hasApplied(List<RaftGroupReport> report, RaftGroupReport group) {
+        return report.stream()
+                .anyMatch(item -> item.id() == group.id() && item.applied() >= group.applied());
+    }
+
+    /// The voters that responded and are behind.
+    Set<Replica> lagging() {
+        Set<Replica> lagging = new HashSet<>();
+        for (RaftGroupReport group : groups().values()) {
+            for (int voter : group.voters()) {
+                if (reports.containsKey(voter) && !isInSync(voter, group)) {
+                    lagging.add(new Replica(voter, group.id()));
+                }
+            }
+        }
+        return lagging;
+    }
+
+    /// What others go on with: the registry, what the cluster knows of itself, and queues with replicas.
+    private Collection<RaftGroupReport> sharedGroups() {
+        return groups().values().stream()
+                .filter(group -> !group.isDataGroup() || group.voters().size() > 1)
+                .toList();
+    }
+
+    /// Whether some queues are on one node only.
+    private boolean hasUnreplicatedDataGroups() {
+        return groups().values().stream()
+                .anyMatch(group -> group.isDataGroup() && group.voters().size() == 1);
+    }
+
+    String name(int node) {
+        return NodeDisplayNames.display(names, node);
+    }
+
+    /// Returns the node's name if it is unique and a shell takes it as it is, else its number.
+    static String commandLineName(Map<Integer, String> names, int node) {
+        String name = NodeDisplayNames.display(names, node);
+        return name.matches("\\w[\\w.-]*") ? name : Integer.toString(node);
+    }
+
+    /// Which clocks differ, a sentence; empty if none does.
+    String clockSkewMessage() {
+        String skewed =
+                clockOffsetsMs.entrySet().stream()
+                        .filter(each -> Math.abs(each.getValue()) > MAX_CLOCK_SKEW_MS)
+                        .map(
+                                each ->
+                                        "%s is %.1f s %s"
+                                                .formatted(
+                                                        name(each.getKey()),
+                                                        Math.abs(each.getValue()) / 1_000.0,
+                                                        each.getValue() > 0 ? "ahead" : "behind"))
+                        .collect(Collectors.joining(", "));
+        return skewed.isEmpty() ? "" : "Clocks differ: %s.".formatted(skewed);
+    }
+
+    private String describeUnavailable() {
+        List<String> unreachable =
+                names.keySet().stream()
+                        .filter(node -> !reports.containsKey(node))
+                        .map(this::name)
+                        .toList();
+        if (unreachable.isEmpty()) {
+            String behind =
+                    lagging().stream()
+                            .map(Replica::node)
+                            .distinct()
+                            .sorted()
+                            .map(this::name)
+                            .collect(Collectors.joining(", "));
+            return behind.isEmpty()
+                    ? "a node was just taken out"
+                    : behind + " has not caught up yet";
+        }
+        return String.join(", ", unreachable) + (unreachable.size() == 1 ? " is" : " are") + " away";
+    }
+
+    /// How the cluster is, as far as its size allows.
+    enum State {
+        HEALTHY,
+        /// Everything works, and less may be lost than if all nodes were there.
+        DEGRADED,
+        /// Something that everybody needs cannot be changed.
+        HALTED
+    }
+
+    State state() {
+        if (!haltedGroups().isEmpty()) {
+            return State.HALTED;
+        }
+        boolean complete = reports.keySet().containsAll(names.keySet());
+        boolean fullyRedundant = names.size() <= 2 && !hasRemovedVoter() || faultTolerance() > 0;
+        return complete && fullyRedundant && impairments.isEmpty() ? State.HEALTHY : State.DEGRADED;
+    }
+
+    /// Whether the vote of a node that was taken out still counts somewhere: so it is for a moment.
+    private boolean hasRemovedVoter() {
+        return sharedGroups().stream().anyMatch(group -> !names.keySet().containsAll(group.voters()));
+    }
+
+    private List<RaftGroupReport> haltedGroups() {
+        return sharedGroups().stream().filter(group -> faultTolerance(group, Set.of()) < 0).toList();
+    }
+
+    /// How many nodes may be lost, whichever they are.
+    private int faultTolerance() {
+        return faultTolerance(sharedGroups());
+    }
+
+    private int faultTolerance(Collection<RaftGroupReport> groups) {
+        return groups.stream().mapToInt(group -> faultTolerance(group, Set.of())).min().orElse(0);
+    }
+
+    /// How many of the nodes without copies of queues may be lost.
+    private int nonDataFaultTolerance() {
+        return faultTolerance(sharedGroups().stream().filter(group -> !group.isDataGroup()).toList());
+    }
+
+    /// What stands still, the first half of a sentence.
+    private String describeHalted(List<RaftGroupReport> halted) {
+        if (halted.size() == sharedGroups().size()) {
+            return "Nothing can be changed";
+        }
+        return halted.stream().allMatch(RaftGroupReport::isDataGroup)
+                ? "Durable queues, topics and transactions stand still"
+                : "Nothing can be changed in "
+                        + halted.stream().map(RaftGroupReport::name).collect(Collectors.joining(", "));
+    }
+
+    /// What may be lost, and which nodes are impaired.
+    String summary() {
+        StringBuilder text = new StringBuilder(faultToleranceSummary());
+        impairments.forEach(
+                (node, item) ->
+                        text.append(" " + name(node) + " is " + Impairment.describe(item) + "."));
+        return text.toString();
+    }
+
+    private String faultToleranceSummary() {
+        List<RaftGroupReport> halted = haltedGroups();
+        if (!halted.isEmpty()) {
+            return "%s: %s. Start what is away.".formatted(describeHalted(halted), describeUnavailable());
+        }
+        int tolerance = faultTolerance();
+        if (names.size() == 1) {
+            return "One node: what it has is lost with its machine. Let others in with mainstay cluster invite.";
+        }
+        if (names.size() == 2 && !hasRemovedVoter()) {
+            String first =
+                    sharedGroups().stream()
+                            .flatMap(group -> group.voters().stream())
+                            .distinct()
+                            .map(this::name)
+                            .collect(Collectors.joining(", "));
+            return "Two nodes: without %s nothing can be changed, and the newest changes may be lost with it. A third node cures that."
+                    .formatted(first);
+        }
+        int nonDataTolerance = nonDataFaultTolerance();
+        if (tolerance == 0) {
+            return "%s may be lost at this moment: %s."
+                    .formatted(nonDataTolerance > 0 ? "No node with copies of queues" : "No node", describeUnavailable());
+        }
+        return (tolerance == 1
+                        ? "Any one node may be lost%s."
+                                .formatted(
+                                        nonDataTolerance > 1
+                                                ? ", or two of which one has no copies of queues"
+                                                : "")
+                        : "Any %d nodes may be lost.".formatted(tolerance))
+                + (hasUnreplicatedDataGroups() ? " Queues are on one node each." : "");
+    }
+
+    /// Whether all others go on without it.
+    boolean canStop(int node) {
+        return names.size() > 1 && canStop(Set.of(node));
+    }
+
+    private boolean canStop(Set<Integer> nodes) {
+        return sharedGroups().stream().allMatch(group -> faultTolerance(group, nodes) >= 0);
+    }
+
+    /// The voters that are low on disk and that a majority would need without `node`. The groups
+    /// would continue, but only until those disks are full.
+    private List<Integer> neededLowDisks(int node) {
+        Set<Integer> low = new TreeSet<>(impairments.keySet());
+        low.removeIf(each -> each == node || !isDiskLow(each));
+        Set<Integer> without = new TreeSet<>(low);
+        without.add(node);
+        return canStop(without) ? List.of() : List.copyOf(low);
+    }
+
+    /// Whether a whole zone may be lost, a sentence; empty if fewer than two have names, or too many nodes are away already.
+    ///
+    /// @param zones by node
+    String zoneMessage(Map<Integer, String> zones) {
+        Map<String, Set<Integer>> nodes = new TreeMap<>();
+        zones.forEach(
+                (node, zone) -> {
+                    if (!zone.isEmpty()) {
+                        nodes.computeIfAbsent(zone, first -> new TreeSet<>()).add(node);
+                    }
+                });
+        if (nodes.size() < 2 || !haltedGroups().isEmpty()) {
+            return "";
+        }
+        List<String> needed =
+                nodes.entrySet().stream()
+                        .filter(zone -> !canStop(zone.getValue()))
+                        .map(
+                                zone ->
+                                        "%s (%s)"
+                                                .formatted(
+                                                        zone.getKey(),
+                                                        zone.getValue().stream()
+                                                                .map(this::name)
+                                                                .collect(Collectors.joining(", "))))
+                        .toList();
+        return needed.isEmpty()
+                ? "Any one zone may be lost."
+                : "Without one of these zones nothing could be changed: %s."
+                        .formatted(String.join("; ", needed));
+    }
+
+    /// The answer to whether the node may be stopped.
+    String stopMessage(int node) {
+        if (names.size() == 1) {
+            return "No: %s is the only node.".formatted(name(node));
+        }
+        if (canStop(node)) {
+            boolean queues =
+                    groups().values().stream()
+                            .anyMatch(
+                                    group ->
+                                            group.isDataGroup()
+                                                    && group.voters().equals(List.of(node)));
+            String low =
+                    neededLowDisks(node).stream().map(this::name).collect(Collectors.joining(", "));
+            return "Yes: the others go on without %s.%s%s"
+                    .formatted(
+                            name(node),
+                            queues ? " Its queues wait until it is back." : "",
+                            low.isEmpty()
+                                    ? ""
+                                    : " They then depend on " + low + ", which is low on disk.");
+        }
+        return "No: without %s nothing could be changed, since %s."
+                .formatted(name(node), quorumLossReason(node));
+    }
+
+    /// Why the others would stand still without the node.
+    String quorumLossReason(int node) {
+        boolean onlyVoter = sharedGroups().stream().anyMatch(group -> group.voters().equals(List.of(node)));
+        return onlyVoter ? "it alone has a vote" : describeUnavailable();
+    }
+}

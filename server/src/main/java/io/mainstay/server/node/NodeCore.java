@@ -1,0 +1,361 @@
+package io.mainstay.server.node;
+
+import io.mainstay.cli.VersionCommand;
+import io.mainstay.common.Check;
+import io.mainstay.common.NodeServices;
+import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.SeedNodes;
+import io.mainstay.kernel.cluster.MetaBootstrap;
+import io.mainstay.kernel.cluster.JoinTarget;
+import io.mainstay.kernel.cluster.Placement;
+import io.mainstay.kernel.cluster.PlacementMachine;
+import io.mainstay.kernel.domain.Domain;
+import io.mainstay.kernel.domain.DomainContext;
+import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.StateMigration;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.journal.JournalConfig;
+import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.kernel.peer.CallKind;
+import io.mainstay.kernel.peer.PeerCalls;
+import io.mainstay.kernel.question.PeerRpcTransport;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.real.RealPlatform;
+import io.mainstay.server.config.DataDirectoryValidator;
+import io.mainstay.server.config.NodeConfig;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+
+/// What a node is without its heads: the data directory with its lock, journal, raft groups and domains, all of them
+/// ready. Nobody can reach it from outside the process, and no lease ends before the domains are [opened][Domain#opened].
+///
+/// @param services what the domains offer
+/// @param domains in the order in which they were started
+/// @param cluster this node among the others
+/// @param parts what is ended, last first
+record NodeCore(
+        Platform platform,
+        SegmentedJournal journal,
+        RaftGroups groups,
+        NodeServices services,
+        List<Domain> domains,
+        ClusterManager cluster,
+        CloseableStack parts)
+        implements AutoCloseable {
+
+    /// As many nodes have what queues hold.
+    private static final int DATA_REPLICAS = 3;
+
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCore.class);
+    private static final int DEFAULT_PEER_PORT = 7000;
+    private static final Duration LEADER_TRANSFER_TIMEOUT = Duration.ofSeconds(5);
+
+    /// Opens the data directory, or makes it; returns when everything that was acknowledged before is visible again.
+    ///
+    /// @throws IOException with a sentence for people; everything that was opened is closed again
+    static NodeCore open(NodeConfig config) throws IOException {
+        return open(config, new NodeServices());
+    }
+
+    /// Opens it with what the node itself offers its domains. See the first method.
+    static NodeCore open(NodeConfig config, NodeServices services) throws IOException {
+        try (StartupProgressLogger progress = new StartupProgressLogger()) {
+            return open(config, services, progress);
+        }
+    }
+
+    /// As the others.
+    ///
+    /// @param watch hears what it does
+    static NodeCore open(NodeConfig config, NodeServices services, StartupProgressLogger progress) throws IOException {
+        CloseableStack parts = new CloseableStack();
+        try {
+            NodeCore core = open(config, services, parts, progress);
+            if (core == null) {
+                parts.close();
+                parts = new CloseableStack();
+                core =
+                        Check.present(
+                                open(config, services, parts, progress), "copies of queues, twice");
+            }
+            return core;
+        } catch (IOException | RuntimeException e) {
+            parts.close();
+            throw e;
+        } catch (InterruptedException e) {
+            parts.close();
+            Thread.currentThread().interrupt();
+            throw new NodeStartException("the start was interrupted", e);
+        }
+    }
+
+    /// @return `null`: it is to be opened again, and has copies of queues then
+    private static @Nullable NodeCore open(
+            NodeConfig config, NodeServices services, CloseableStack parts, StartupProgressLogger progress)
+            throws IOException, InterruptedException {
+        Optional<String> problem = DataDirectoryValidator.findProblem(config.dataDir());
+        if (problem.isPresent()) {
+            throw new NodeStartException(problem.get());
+        }
+        Platform platform = RealPlatform.at(config.dataDir());
+        Closeable lock = platform.disk().tryLock("lock");
+        if (lock == null) {
+            throw new NodeStartException(
+                    "another node runs on the data directory "
+                            + config.dataDir()
+                            + ": stop it, or give this one a directory of its own (--data)");
+        }
+        parts.add(lock);
+        progress.step("reads the journal");
+        SegmentedJournal journal =
+                SegmentedJournal.open(
+                        new JournalConfig(
+                                config.journal().segmentBytes(), config.journal().watermarkBytes()),
+                        platform);
+        parts.add(journal);
+        ClusterManager cluster =
+                ClusterManager.open(
+                        platform,
+                        config.nodeId(),
+                        VersionCommand.version(),
+                        config.values().isOn("peer.enabled"));
+        parts.add(cluster);
+        cluster.setZone(config.values().text("cluster.zone"));
+        cluster.link().limitReplicaTransfers(config.values().number("cluster.copy-bytes-per-second"));
+        services.register(PeerCalls.class, cluster.calls());
+        progress.step("looks for its cluster");
+        RaftGroupsConfig effectiveConfig =
+                cluster.join(
+                        joinTo(config),
+                        SeedNodes.of(
+                                config.values().list("cluster.nodes"),
+                                config.values().text("cluster.secret"),
+                                peerAddress(config),
+                                DEFAULT_PEER_PORT),
+                        peerAddress(config),
+                        groupsConfig(
+                                RaftGroups.dataGroups(platform.disk(), config.dataGroups()),
+                                journal.stats().segmentBytes()),
+                        config.values().isOn("cluster.replicas"));
+        progress.step("reads the snapshots of its raft groups");
+        PlacementMachine placement =
+                new PlacementMachine(Placement.initial(effectiveConfig.dataGroups(), effectiveConfig.serviceGroups()));
+        AtomicReference<RaftGroups> opened = new AtomicReference<>();
+        DomainContext context =
+                new DomainContext(config.values(), platform, services, placement, opened::get);
+        List<Domain> domains = new ArrayList<>();
+        for (DomainFactory factory : config.modules().domains()) {
+            domains.add(factory.open(context));
+        }
+        RaftGroups groups =
+                RaftGroups.open(
+                        effectiveConfig,
+                        platform,
+                        journal,
+                        group -> machines(group, placement, cluster, domains),
+                        movedState(domains),
+                        cluster.link());
+        opened.set(groups);
+        parts.add(groups);
+        cluster.connect(groups);
+        groups.setCommitDelay(
+                Duration.of(config.values().number("journal.commit-delay-us"), ChronoUnit.MICROS));
+        groups.start();
+        NodeCore core =
+                new NodeCore(platform, journal, groups, services, List.copyOf(domains), cluster, parts);
+        return StartupRemovalGuard.runGuarded(cluster.removed(), () -> core.startDomains(config, placement, progress))
+                ? core
+                : null;
+    }
+
+    /// Waits until the raft groups are served, and starts the domains.
+    ///
+    /// @return false: it is to be opened again, and has copies of queues then
+    private boolean startDomains(NodeConfig config, PlacementMachine placement, StartupProgressLogger progress)
+            throws IOException, InterruptedException {
+        StartupReadiness readiness = new StartupReadiness(groups, cluster);
+        progress.step(readiness::describeWait);
+        if (!readiness.await(READY_TIMEOUT)) {
+            String newer = groups.newerFormatError();
+            if (newer != null) {
+                throw new NodeStartException(
+                        "the data directory was used by a later release of Mainstay%s: start that one (%s)"
+                                .formatted(placement.placement().requiredReleaseSuffix(), newer));
+            }
+            throw new NodeStartException(
+                    "the raft groups were not ready, and got no further for "
+                            + READY_TIMEOUT.toSeconds()
+                            + " s: see the log");
+        }
+        progress.step("waits for the first changes of its cluster");
+        bootstrapCluster(groups.meta(), placement);
+        if (cluster.members().byNode().size() < 2) {
+            raiseFormatLevel(groups.meta(), placement);
+        }
+        if (config.values().isOn("cluster.replicas")
+                && groups.hosted(GroupKind.QUEUES).isEmpty()
+                && ReplacementReconciler.supportsReplicaMoves(placement.placement())
+                && cluster.isAmongFirstDataNodes(DATA_REPLICAS)) {
+            LOG.info("this node gets copies of what queues hold");
+            groups.addDataReplicas(placement.placement().queues().groups());
+            return false;
+        }
+        groups.limitFormatLevel(() -> placement.placement().level());
+        services.register(ClusterManager.class, cluster);
+        services.register(PlacementMachine.class, placement);
+        services.register(
+                PeerRpc.class,
+                new PeerRpc(
+                        new PeerRpcTransport(
+                                cluster.calls(),
+                                CallKind.RPC,
+                                groups.nodeId(),
+                                () -> cluster.members().byNode().keySet())));
+        for (Domain domain : domains) {
+            progress.step("starts " + domain.name());
+            parts.add(domain);
+            domain.start(groups);
+        }
+        RestoreMarker.complete(platform.disk(), domains);
+        parts.add(() -> transferLeadership(groups));
+        return true;
+    }
+
+    private static List<StateMachine<?, ?>> machines(
+            GroupInfo group, PlacementMachine placement, ClusterManager cluster, List<Domain> domains) {
+        List<StateMachine<?, ?>> machines = new ArrayList<>();
+        if (group.kind() == GroupKind.META) {
+            machines.add(placement);
+            machines.add(cluster.machine());
+        }
+        domains.forEach(domain -> machines.addAll(domain.machines(group)));
+        return machines;
+    }
+
+    private static StateMigration movedState(List<Domain> domains) {
+        List<StateMigration> all = domains.stream().map(Domain::movedState).toList();
+        return new StateMigration() {
+            @Override
+            public List<StateMachine<?, ?>> sources(GroupInfo group) {
+                return each(moved -> moved.sources(group));
+            }
+
+            @Override
+            public List<StateMachine<?, ?>> targets(GroupInfo group) {
+                return each(moved -> moved.targets(group));
+            }
+
+            private List<StateMachine<?, ?>> each(
+                    Function<StateMigration, List<StateMachine<?, ?>>> machines) {
+                return all.stream().flatMap(moved -> machines.apply(moved).stream()).toList();
+            }
+        };
+    }
+
+    private static void bootstrapCluster(RaftGroup meta, PlacementMachine placement)
+            throws IOException, InterruptedException {
+        try {
+            ProposalOutcome outcome =
+                    MetaBootstrap.bootstrap(meta, placement, VersionCommand.version())
+                            .get(READY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            if (!placement.isBootstrapped()) {
+                throw new NodeStartException("the cluster could not be founded: " + outcome);
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            throw new NodeStartException("the cluster could not be founded: " + e, e);
+        }
+    }
+
+    /// A node that is alone writes what its release knows from its first start on: the way back is a backup.
+    private static void raiseFormatLevel(RaftGroup meta, PlacementMachine placement)
+            throws IOException, InterruptedException {
+        if (placement.placement().level() >= FormatLevel.NEWEST) {
+            return;
+        }
+        try {
+            ProposalOutcome outcome =
+                    MetaBootstrap.raiseFormatLevel(meta, FormatLevel.NEWEST, VersionCommand.version())
+                            .get(READY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            LOG.info("the directory is written in format {}: {}", FormatLevel.NEWEST, outcome);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new NodeStartException("the format could not be raised: " + e, e);
+        }
+    }
+
+    private static @Nullable JoinTarget joinTo(NodeConfig config) throws IOException {
+        String address = config.values().text("cluster.join");
+        String token = config.values().text("cluster.token");
+        if (address.isEmpty()) {
+            return null;
+        }
+        if (token.isEmpty()) {
+            throw new NodeStartException(
+                    "to join a cluster takes a token, too: 'mainstay cluster invite' on one of its nodes prints the whole line");
+        }
+        return new JoinTarget(new AdvertisedPeerAddress("", DEFAULT_PEER_PORT).withDefaultPort(address), token);
+    }
+
+    /// Where other nodes reach this one.
+    static AdvertisedPeerAddress peerAddress(NodeConfig config) {
+        return new AdvertisedPeerAddress(
+                config.values().text("cluster.address"), config.values().intValue("peer.port"));
+    }
+
+    /// A planned stop is no fault: whoever leads next does so before this node goes.
+    private static void transferLeadership(RaftGroups groups) {
+        try {
+            groups.resignAll(LEADER_TRANSFER_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static RaftGroupsConfig groupsConfig(int queueGroups, int segmentBytes) {
+        RaftGroupsConfig defaults = RaftGroupsConfig.DEFAULT;
+        return new RaftGroupsConfig(
+                defaults.nodeId(),
+                queueGroups,
+                defaults.serviceGroups(),
+                defaults.nodeLocalGroups(),
+                // Who wants small files wants a small journal.
+                Math.min(defaults.snapshotLogBytes(), segmentBytes),
+                defaults.snapshotInterval(),
+                defaults.maxPendingBytes());
+    }
+
+    /// Whether clients are served: every raft group with a member here has a leader, on this node or another, and the journal takes writes.
+    boolean isReady() {
+        return !journal.hasFailed()
+                && groups.hosted().stream().allMatch(group -> group.status().role().hasLeader());
+    }
+
+    @Override
+    public void close() {
+        parts.close();
+    }
+}

@@ -1,0 +1,94 @@
+package io.mainstay.server.node;
+
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.VoterPlan;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// What happens if another node takes the place of one.
+///
+/// @param objection why it cannot be, a sentence; empty if it can
+/// @param needsMachine whether a new machine must join for it
+/// @param losesData whether something is on that node only: it stays until that is gone, or somebody says that it may be lost
+/// @param stay how many nodes must stay before it goes
+/// @param steps what will happen, a sentence each
+record NodeReplacementPlan(
+        String problem, boolean needsNewMachine, boolean losesData, int minRemainingNodes, List<String> steps) {
+
+    /// @param alone queues that are on this node only
+    static NodeReplacementPlan of(
+            ClusterStatusSnapshot now, Collection<ClusterMember> members, int node, List<String> singleReplicaQueues) {
+        String name = now.name(node);
+        List<String> leaving =
+                members.stream()
+                        .filter(member -> member.isLeaving() && member.node() != node)
+                        .map(member -> now.name(member.node()))
+                        .toList();
+        if (!leaving.isEmpty()) {
+            return rejected("%s is being replaced: one at a time.".formatted(leaving.getFirst()));
+        }
+        if (now.state() == ClusterStatusSnapshot.State.HALTED) {
+            return rejected(now.summary());
+        }
+        int minRemainingNodes =
+                members.stream()
+                        .filter(member -> member.node() == node)
+                        .mapToInt(ClusterMember::requiredRemainingNodes)
+                        .filter(known -> known > 0)
+                        .findFirst()
+                        .orElse(VoterPlan.requiredRemainingNodes(now.names().size()));
+        boolean needsNewMachine = now.names().size() - 1 < minRemainingNodes;
+        List<String> steps = new ArrayList<>();
+        steps.add(
+                needsNewMachine
+                        ? "A new machine joins: with the next invitation."
+                        : "%s takes its place.".formatted(describeSpares(now, node)));
+        int leaderCount = now.leaderCount(node);
+        if (leaderCount > 0) {
+            steps.add(
+                    "The others take over the %d raft groups that %s leads."
+                            .formatted(leaderCount, name));
+        }
+        steps.add(
+                "The new one gets copies of everything. Until it has them "
+                        + (now.reports().containsKey(node)
+                                ? "%s keeps its own, and its %d votes."
+                                        .formatted(name, voterGroupCount(now, node))
+                                : "no other node may be lost."));
+        if (!singleReplicaQueues.isEmpty()) {
+            steps.add(NodeRemovalPlan.describeLostQueues(singleReplicaQueues));
+        }
+        steps.add(
+                "Then %s is taken out. %s"
+                        .formatted(
+                                name,
+                                now.reports().containsKey(node)
+                                        ? "Its process ends, and does not start again on its data directory."
+                                        : "Should it start again, it ends and does not come back."));
+        return new NodeReplacementPlan("", needsNewMachine, !singleReplicaQueues.isEmpty(), minRemainingNodes, steps);
+    }
+
+    /// Raft groups in which the node has a vote.
+    static long voterGroupCount(ClusterStatusSnapshot now, int node) {
+        return now.groups().values().stream()
+                .filter(group -> group.voters().contains(node))
+                .count();
+    }
+
+    /// Nodes that have no copies yet.
+    private static String describeSpares(ClusterStatusSnapshot now, int node) {
+        String spares =
+                now.names().keySet().stream()
+                        .filter(each -> each != node && !now.hasDataReplicas(each))
+                        .map(now::name)
+                        .collect(Collectors.joining(" or "));
+        return spares.isEmpty() ? "One of the others" : spares;
+    }
+
+    private static NodeReplacementPlan rejected(String reason) {
+        return new NodeReplacementPlan(reason, false, false, 0, List.of());
+    }
+}

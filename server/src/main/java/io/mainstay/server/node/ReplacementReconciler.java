@@ -1,0 +1,97 @@
+package io.mainstay.server.node;
+
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.ClusterMembers;
+import io.mainstay.kernel.cluster.Placement;
+import io.mainstay.kernel.cluster.VoterPlan;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroups;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.IntFunction;
+
+/// Brings replacements to their end: who was replaced is taken out when nothing needs it any more. Who votes is [VoterPlan]'s, who has copies of queues that of [CopiesHere].
+/// One thread.
+final class ReplacementReconciler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplacementReconciler.class);
+
+    static final Duration TICK_INTERVAL = Duration.ofSeconds(5);
+
+    private final ClusterManager cluster;
+    private final RaftGroups groups;
+    private final ClusterStatusCollector collector;
+    private final IntFunction<List<String>> singleReplicaQueues;
+    private final LocalReplicaManager localReplicas;
+
+    /// @param alone queues that are on a node only
+    ReplacementReconciler(
+            ClusterManager cluster,
+            RaftGroups groups,
+            ClusterStatusCollector collector,
+            IntFunction<List<String>> singleReplicaQueues,
+            LocalReplicaManager localReplicas) {
+        this.cluster = cluster;
+        this.groups = groups;
+        this.collector = collector;
+        this.singleReplicaQueues = singleReplicaQueues;
+        this.localReplicas = localReplicas;
+    }
+
+    /// Whether all nodes run a release that gives and takes copies of queues, and none goes back to one before.
+    static boolean supportsReplicaMoves(Placement placement) {
+        return placement.level() >= FormatLevel.AUTHORITIES;
+    }
+
+    void tick() {
+        ClusterMembers members = cluster.members();
+        List<ClusterMember> leaving =
+                members.byNode().values().stream().filter(ClusterMember::isLeaving).toList();
+        boolean mayRemove =
+                !leaving.isEmpty()
+                        && groups.meta().status().role() == RaftGroup.Role.LEADER
+                        && VoterPlan.enoughNodesRemain(members.byNode().values());
+        boolean replicasMayChange = localReplicas.mayNeedChange();
+        if (!mayRemove && !replicasMayChange) {
+            return;
+        }
+        ClusterStatusSnapshot now = collector.collect().join();
+        if (mayRemove) {
+            leaving.forEach(member -> removeIfUnneeded(now, member));
+        }
+        if (replicasMayChange) {
+            localReplicas.reconcile(now);
+        }
+    }
+
+    private void removeIfUnneeded(ClusterStatusSnapshot now, ClusterMember member) {
+        boolean allGroupsKnown =
+                now.groups().values().stream().anyMatch(RaftGroupReport::isDataGroup)
+                        && now.groups().values().stream().allMatch(group -> now.leader(group) >= 0);
+        if (!allGroupsKnown
+                || NodeReplacementPlan.voterGroupCount(now, member.node()) > 0
+                || !member.allowsDataLoss() && !singleReplicaQueues.apply(member.node()).isEmpty()) {
+            return;
+        }
+        cluster.remove(member.node())
+                .whenComplete(
+                        (removed, failure) -> {
+                            if (failure == null) {
+                                LOG.info(
+                                        "{} was replaced and is taken out",
+                                        now.name(member.node()));
+                            } else {
+                                LOG.warn(
+                                        "{} was replaced and could not be taken out: {}",
+                                        now.name(member.node()),
+                                        failure.toString());
+                            }
+                        });
+    }
+}

@@ -1,0 +1,204 @@
+package io.mainstay.server.node;
+
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.VoterPlan;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Whose copies of queues go to which node: all that one has, since topics, transactions, jobs and backups need them together. One node after the other.
+///
+/// @param objection why it cannot be, a sentence; empty if it can
+/// @param moves empty: the copies lie well
+record ReplicaMovePlan(String problem, List<Move> moves) {
+
+    /// @param why one node is better than the other, half a sentence
+    record Move(int from, int to, String reason) {
+
+        /// What will happen, a sentence each.
+        List<String> steps(ClusterStatusSnapshot now) {
+            String source = now.name(from);
+            String target = now.name(to);
+            return List.of(
+                    "%s starts anew in its process, and gets copies of all queues, topics and transactions."
+                            .formatted(target),
+                    "Until it has everything, %s keeps its own, and its votes.".formatted(source),
+                    "Then %s starts anew without them: its disk is free, and it stays in the cluster. Clients of Kafka, dtm and Seata find %s in its place."
+                            .formatted(source, target));
+        }
+    }
+
+    /// A node must have so many times the free bytes of another one to be worth the way.
+    private static final int FREE_DISK_FACTOR = 2;
+
+    /// A machine below that has time for its copies.
+    private static final int BUSY_PERCENT = 80;
+
+    /// Beside what copies take now.
+    private static final double GROWTH_FACTOR = 1.2;
+
+    /// By free disk and load. A node gives and takes once at most.
+    static ReplicaMovePlan best(ClusterStatusSnapshot now, Collection<ClusterMember> members) {
+        String problem = problem(now, members);
+        if (!problem.isEmpty()) {
+            return rejected(problem);
+        }
+        Set<Integer> hosts = new TreeSet<>();
+        Set<Integer> targets = new TreeSet<>();
+        for (int node : VoterPlan.remainingNodes(members)) {
+            (now.hasDataReplicas(node) ? hosts : targets).add(node);
+        }
+        List<Move> moves = new ArrayList<>();
+        Set<Integer> sources = new TreeSet<>(hosts);
+        Move next;
+        while ((next = best(now, members, hosts, sources, targets)) != null) {
+            moves.add(next);
+            hosts.remove(next.from);
+            hosts.add(next.to);
+            sources.remove(next.from);
+            targets.remove(next.to);
+        }
+        return new ReplicaMovePlan("", moves);
+    }
+
+    private static @Nullable Move best(
+            ClusterStatusSnapshot now,
+            Collection<ClusterMember> members,
+            Set<Integer> hosts,
+            Set<Integer> sources,
+            Set<Integer> targets) {
+        Move best = null;
+        double bestGain = 0;
+        for (int from : sources) {
+            for (int to : targets) {
+                NodeCapacity source = now.capacity(from);
+                NodeCapacity target = now.capacity(to);
+                if (!fits(source, target)
+                        || now.isDiskLow(to)
+                        || countZones(members, hosts, from, to) < 0) {
+                    continue;
+                }
+                long freeAfterMove = target.freeBytes() - source.journalBytes();
+                boolean hasMoreDisk = freeAfterMove >= FREE_DISK_FACTOR * source.freeBytes();
+                boolean isLessBusy =
+                        source.busyPercent() > BUSY_PERCENT
+                                && target.busyPercent() * 2 <= source.busyPercent()
+                                && freeAfterMove * FREE_DISK_FACTOR >= source.freeBytes();
+                double gain =
+                        (hasMoreDisk ? (double) freeAfterMove / Math.max(1, source.freeBytes()) : 0)
+                                + (isLessBusy ? source.busyPercent() / 100.0 : 0);
+                if (gain > bestGain) {
+                    bestGain = gain;
+                    best = new Move(from, to, describeReason(now, from, to, hasMoreDisk));
+                }
+            }
+        }
+        return best;
+    }
+
+    private static String describeReason(ClusterStatusSnapshot now, int from, int to, boolean hasMoreDisk) {
+        NodeCapacity source = now.capacity(from);
+        NodeCapacity target = now.capacity(to);
+        return hasMoreDisk
+                ? "%s has %s of disk left, %s %s"
+                        .formatted(
+                                now.name(from),
+                                formatGib(source.freeBytes()),
+                                now.name(to),
+                                formatGib(target.freeBytes()))
+                : "the machine of %s is busy to %d %%, that of %s to %d %%"
+                        .formatted(
+                                now.name(from),
+                                source.busyPercent(),
+                                now.name(to),
+                                target.busyPercent());
+    }
+
+    private static String formatGib(long bytes) {
+        return String.format(Locale.ROOT, "%.1f GiB", bytes / (double) (1 << 30));
+    }
+
+    private static boolean fits(NodeCapacity source, NodeCapacity target) {
+        return target.acceptsReplicas()
+                && source.freeBytes() >= 0
+                && target.freeBytes() >= GROWTH_FACTOR * source.journalBytes();
+    }
+
+    /// How many zones more have copies after a move.
+    private static int countZones(Collection<ClusterMember> members, Set<Integer> hosts, int from, int to) {
+        Set<Integer> afterMove = new HashSet<>(hosts);
+        afterMove.remove(from);
+        afterMove.add(to);
+        return countZones(members, afterMove) - countZones(members, hosts);
+    }
+
+    private static int countZones(Collection<ClusterMember> members, Set<Integer> hosts) {
+        return (int)
+                members.stream()
+                        .filter(member -> hosts.contains(member.node()))
+                        .map(ClusterMember::zone)
+                        .distinct()
+                        .count();
+    }
+
+    /// What people ask for by name, if it can be.
+    static ReplicaMovePlan of(ClusterStatusSnapshot now, Collection<ClusterMember> members, int from, int to) {
+        String problem = problem(now, members);
+        if (!problem.isEmpty()) {
+            return rejected(problem);
+        }
+        if (!now.hasDataReplicas(from)) {
+            return rejected("%s has no copies of queues.".formatted(now.name(from)));
+        }
+        if (now.hasDataReplicas(to)) {
+            return rejected("%s has copies of queues already.".formatted(now.name(to)));
+        }
+        if (!now.capacity(to).acceptsReplicas()) {
+            return rejected(
+                    "%s takes no copies of queues: its key cluster.replicas is false."
+                            .formatted(now.name(to)));
+        }
+        if (now.isDiskLow(to)) {
+            return rejected("%s is low on disk.".formatted(now.name(to)));
+        }
+        if (!fits(now.capacity(from), now.capacity(to))) {
+            return rejected(
+                    "The disk of %s is too small: %s are free, and the journal of %s has %s."
+                            .formatted(
+                                    now.name(to),
+                                    formatGib(now.capacity(to).freeBytes()),
+                                    now.name(from),
+                                    formatGib(now.capacity(from).journalBytes())));
+        }
+        return new ReplicaMovePlan("", List.of(new Move(from, to, "you asked for it")));
+    }
+
+    private static ReplicaMovePlan rejected(String reason) {
+        return new ReplicaMovePlan(reason, List.of());
+    }
+
+    /// Copies move while all of them are whole, and one node's at a time.
+    private static String problem(ClusterStatusSnapshot now, Collection<ClusterMember> members) {
+        for (ClusterMember member : members) {
+            if (member.isLeaving()) {
+                return "%s is being replaced: one at a time.".formatted(now.name(member.node()));
+            }
+        }
+        ReplicaMoveProgress progress = ReplicaMoveProgress.of(now, members);
+        if (progress != null) {
+            return "One at a time. " + progress.describe();
+        }
+        // An impaired node is a reason to move, not to wait.
+        return now.with(now.caughtUp(), Map.of()).state() == ClusterStatusSnapshot.State.HEALTHY
+                ? ""
+                : "Copies move when all nodes are there and have everything. " + now.summary();
+    }
+}

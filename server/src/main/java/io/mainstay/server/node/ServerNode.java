@@ -1,0 +1,346 @@
+package io.mainstay.server.node;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.cli.BuildInfo;
+import io.mainstay.cli.VersionCommand;
+import io.mainstay.common.NodeServices;
+import io.mainstay.head.base.AccessAuthenticator;
+import io.mainstay.head.base.ClusterAdmin;
+import io.mainstay.head.base.HeadContext;
+import io.mainstay.head.base.HeadContext.NodeIdentity;
+import io.mainstay.head.base.NodeBackup;
+import io.mainstay.head.base.NodeStatus;
+import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.web.HttpEventLoops;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ImpairmentFailover;
+import io.mainstay.kernel.cluster.PlacementMachine;
+import io.mainstay.kernel.cluster.VitalsMonitor;
+import io.mainstay.kernel.domain.Domain;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.messaging.api.MessageSpanFactory;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.PublishAlarm;
+import io.mainstay.messaging.service.MessagingTotals;
+import io.mainstay.platform.Clock;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.server.backup.NodeBackupWriter;
+import io.mainstay.server.backup.BackupScheduler;
+import io.mainstay.server.command.StartedNode;
+import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.config.TlsFileValidator;
+import io.mainstay.server.history.NodeHistory;
+import io.mainstay.server.trace.NodeTracing;
+import io.vertx.core.Vertx;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/// One running node: its [Core], then its heads, ended in the reverse order.
+public final class ServerNode implements StartedNode {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
+
+    private final CloseableStack parts = new CloseableStack();
+
+    private final HeadManager heads = new HeadManager();
+
+    private final CompletableFuture<String> shutdownRequested = new CompletableFuture<>();
+
+    private final CompletableFuture<String> restartRequested = new CompletableFuture<>();
+
+    private ServerNode() {}
+
+    /// Starts a node; returns when its clients are served.
+    ///
+    /// @throws IOException with a sentence for people; everything that was started is ended again
+    public static ServerNode start(NodeConfig config) throws IOException {
+        ServerNode node = new ServerNode();
+        try (StartupProgressLogger progress = new StartupProgressLogger()) {
+            checkTls(config);
+            LOG.info("Mainstay {} starts on Java {}", BuildInfo.present(), Runtime.version());
+            NodeTracing tracing = node.startTracing(config);
+            NodeServices services = new NodeServices();
+            if (tracing != null) {
+                services.register(MessageSpanFactory.class, tracing.messageTracer());
+            }
+            NodeCore core = NodeCore.open(config, services, progress);
+            node.parts.add(core);
+            AdminUserBootstrap.createIfNeeded(config, services.get(AccessControl.class));
+            NetworkExposureCheck.check(config, services.get(AccessControl.class));
+            progress.step(() -> "opens its ports; open are " + node.addresses().keySet());
+            node.startHeads(config, core, tracing);
+            core.domains().forEach(Domain::onListening);
+            core.cluster().onStarted(node.addresses());
+            core.cluster().removed().thenAccept(node.shutdownRequested::complete);
+            LOG.info("node {} is ready: {}", config.nodeId(), node.addresses());
+            return node;
+        } catch (IOException | RuntimeException e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    private static void checkTls(NodeConfig config) throws NodeStartException {
+        Optional<String> problem = TlsFileValidator.findProblem(config);
+        if (problem.isPresent()) {
+            throw new NodeStartException(problem.get());
+        }
+    }
+
+    /// Ended last: what the others do is told until then.
+    private @Nullable NodeTracing startTracing(NodeConfig config) {
+        NodeConfig.Traces traces = config.traces();
+        if (traces == null) {
+            return null;
+        }
+        NodeTracing tracing =
+                NodeTracing.start(
+                        traces.endpoint(),
+                        traces.ratio(),
+                        traces.maxSpans(),
+                        config.nodeId(),
+                        VersionCommand.version());
+        parts.add(tracing);
+        return tracing;
+    }
+
+    private void startHeads(NodeConfig config, NodeCore core, @Nullable NodeTracing tracing) throws IOException {
+        NodeMetrics metrics = new NodeMetrics(core.groups(), core.journal());
+        parts.add(metrics);
+        core.domains().forEach(domain -> domain.registerMetrics(metrics));
+        if (tracing != null) {
+            metrics.registerTracing(tracing);
+        }
+        Vertx vertx = tracing == null ? HttpEventLoops.start() : HttpEventLoops.start(tracing.requestTracer());
+        parts.add(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
+        ResourceAlarm alarm =
+                new ResourceAlarm(
+                        core.journal()::isFull,
+                        core.groups()::isQuorumDiskLow,
+                        new MemoryAlarm(
+                                new JvmMemoryProbe(),
+                                config.memoryWatermarkPercent(),
+                                core.platform().clock()),
+                        core.platform().threads());
+        parts.add(alarm);
+        metrics.registerAlarm(alarm);
+        VitalsMonitor vitals = startVitalsMonitor(core, alarm);
+        NodeServices services = core.services();
+        NodeHistory history = NodeHistory.open(core.platform().disk(), core.platform().clock());
+        parts.add(history);
+        HistorySampler sampler =
+                new HistorySampler(history, core, services.get(MessagingTotals.class), alarm);
+        parts.add(sampler);
+        NodeBackupWriter backupWriter =
+                new NodeBackupWriter(
+                        config.dataDir(),
+                        config.nodeId(),
+                        VersionCommand.version(),
+                        core.groups(),
+                        core.journal(),
+                        core.platform());
+        ClusterStatusCollector collector =
+                new ClusterStatusCollector(
+                        core.cluster(),
+                        core.groups(),
+                        core.platform().clock(),
+                        config.nodeId(),
+                        () ->
+                                NodeCapacity.of(
+                                        core.platform().disk(),
+                                        core.journal(),
+                                        config.values().isOn("cluster.replicas")),
+                        vitals::impairedNodes);
+        ClockSkewMonitor clockSkew = new ClockSkewMonitor(core.cluster(), collector);
+        parts.add(
+                core.platform().threads().every("mainstay-clocks", ClockSkewMonitor.CHECK_INTERVAL, clockSkew::check));
+        NodeHealth health =
+                createHealth(
+                        config,
+                        core,
+                        alarm,
+                        vitals,
+                        sampler,
+                        clockSkew::skewMessage,
+                        startBackupScheduler(config, core, backupWriter));
+        metrics.registerNode(health, core);
+        NodeOverview overview =
+                new NodeOverview(
+                        config.nodeId(),
+                        BuildInfo.present(),
+                        core.groups(),
+                        core.journal(),
+                        core.domains(),
+                        this::addresses,
+                        health::report,
+                        alarm.memory()::usedBytes,
+                        core.platform().clock());
+        services.register(PublishAlarm.class, alarm);
+        startController(config, core, collector);
+        services.register(
+                NodeStatus.class,
+                new NodeStatusProvider(
+                        core,
+                        overview,
+                        history,
+                        metrics,
+                        alarm,
+                        vitals,
+                        config.journal().watermarkBytes(),
+                        new ProcessProbe(core.journal(), new JvmMemoryProbe()),
+                        health.certificateExpiry()));
+        services.register(NodeBackup.class, backupWriter);
+        services.register(Vertx.class, vertx);
+        heads.start(
+                config.modules().heads(),
+                new HeadContext(
+                        config.values(),
+                        new NodeIdentity(
+                                config.nodeId(),
+                                core.groups().clusterId(),
+                                VersionCommand.version()),
+                        config.bind(),
+                        !config.isExposed(),
+                        config.tls(),
+                        core.platform(),
+                        new AccessAuthenticator(
+                                services.get(AccessControl.class), config.isExposed()),
+                        services,
+                        heads::endpoints,
+                        metrics,
+                        parts::add),
+                !core.groups().hosted(GroupKind.QUEUES).isEmpty(),
+                parts);
+        vitals.onStarted();
+    }
+
+    /// Watches the resources of all nodes, and keeps leadership off those that are impaired.
+    private VitalsMonitor startVitalsMonitor(NodeCore core, ResourceAlarm alarm) {
+        ClusterManager cluster = core.cluster();
+        Clock clock = core.platform().clock();
+        VitalsMonitor vitals =
+                new VitalsMonitor(
+                        core.groups(),
+                        cluster.calls(),
+                        cluster.link()::peers,
+                        new VitalsMonitor.Resources(
+                                alarm::isDiskLow, alarm.memory()::isLow, core.journal()::stats),
+                        clock);
+        cluster.setLeaderFitness(vitals);
+        ImpairmentFailover failover = new ImpairmentFailover(core.groups(), cluster, vitals, clock);
+        Runnable tick =
+                () -> {
+                    vitals.tick();
+                    failover.tick();
+                };
+        parts.add(core.platform().threads().every("mainstay-vitals", VitalsMonitor.TICK, tick));
+        return vitals;
+    }
+
+    /// What people and other nodes ask of the cluster, and what it does by itself then.
+    private void startController(NodeConfig config, NodeCore core, ClusterStatusCollector collector) {
+        NodeServices services = core.services();
+        PlacementMachine placement = services.get(PlacementMachine.class);
+        IntFunction<List<String>> singleReplicaQueues =
+                node -> SingleReplicaQueues.namesOn(services.get(Messaging.class).topology().view(), node);
+        services.register(
+                ClusterAdmin.class,
+                new ClusterAdminService(
+                        core.cluster(),
+                        core.groups(),
+                        placement,
+                        collector,
+                        NodeCore.peerAddress(config),
+                        !config.isExposed(),
+                        singleReplicaQueues));
+        ReplacementReconciler replacements =
+                new ReplacementReconciler(
+                        core.cluster(),
+                        core.groups(),
+                        collector,
+                        singleReplicaQueues,
+                        new LocalReplicaManager(
+                                core.cluster(),
+                                core.groups(),
+                                placement,
+                                config.values().isOn("cluster.replicas"),
+                                restartRequested));
+        parts.add(
+                core.platform()
+                        .threads()
+                        .every("mainstay-replacements", ReplacementReconciler.TICK_INTERVAL, replacements::tick));
+    }
+
+    /// Why the last one is missing, if the node is to make them by itself.
+    private Supplier<String> startBackupScheduler(NodeConfig config, NodeCore core, NodeBackupWriter backupWriter) {
+        Optional<BackupScheduler.Plan> plan = BackupScheduler.Plan.of(config.values());
+        if (plan.isEmpty()) {
+            return () -> "";
+        }
+        BackupScheduler scheduler =
+                BackupScheduler.start(
+                        plan.get(),
+                        config.nodeId(),
+                        backupWriter,
+                        core.platform().clock(),
+                        core.platform().threads());
+        parts.add(scheduler);
+        return scheduler::failure;
+    }
+
+    private static NodeHealth createHealth(
+            NodeConfig config,
+            NodeCore core,
+            ResourceAlarm alarm,
+            VitalsMonitor vitals,
+            HistorySampler sampler,
+            Supplier<String> clockSkew,
+            Supplier<String> backupFailure) {
+        TlsKeyFiles tls = config.tls();
+        return new NodeHealth(
+                core.groups(),
+                core.cluster(),
+                core.journal(),
+                core.services().get(ServiceRegistry.class),
+                alarm,
+                vitals,
+                config.values().isOn("transactions.pause-outgoing-calls"),
+                clockSkew,
+                backupFailure,
+                core::isReady,
+                sampler::notes,
+                tls == null ? null : TlsFileValidator.certificateExpiry(tls).orElse(null),
+                core.platform().clock());
+    }
+
+    @Override
+    public Map<String, String> addresses() {
+        return heads.addresses();
+    }
+
+    @Override
+    public CompletableFuture<String> shutdownRequested() {
+        return shutdownRequested;
+    }
+
+    @Override
+    public CompletableFuture<String> restartRequested() {
+        return restartRequested;
+    }
+
+    /// Ends in order: heads first, so that no client is told anything that the journal does not hold. Idempotent.
+    @Override
+    public void close() {
+        parts.close();
+    }
+}

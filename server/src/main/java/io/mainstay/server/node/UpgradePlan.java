@@ -1,0 +1,50 @@
+package io.mainstay.server.node;
+
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.ClusterMembers;
+import io.mainstay.kernel.cluster.Placement;
+import io.mainstay.kernel.group.FormatLevel;
+
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// Whether an upgrade of all nodes can come to its end.
+///
+/// @param from the format level that is written
+/// @param to the one that would be
+/// @param objection why it cannot be raised, a sentence; empty if it can, or need not
+record UpgradePlan(int from, int to, String problem) {
+
+    static UpgradePlan of(Placement placement, ClusterMembers members) {
+        int from = placement.level();
+        int to = Math.max(from, FormatLevel.NEWEST);
+        String outdated =
+                members.byNode().values().stream()
+                        .filter(member -> member.level() < to)
+                        .map(UpgradePlan::describe)
+                        .collect(Collectors.joining(", "));
+        return new UpgradePlan(
+                from,
+                to,
+                outdated.isEmpty() || from == to
+                        ? ""
+                        : "Upgrade these first, they could not read it: " + outdated + ".");
+    }
+
+    private static String describe(ClusterMember member) {
+        return "%s (release %s)".formatted(member.name(), member.release());
+    }
+
+    Map<String, Object> fields() {
+        return Map.of(
+                "from",
+                from,
+                "to",
+                to,
+                "sentence",
+                from == to
+                        ? "All nodes write format %d, the newest that they know.".formatted(from)
+                        : "The nodes write format %d and will write %d: then no node can go back to the release before."
+                                .formatted(from, to));
+    }
+}

@@ -1,0 +1,126 @@
+package io.mainstay.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.common.backup.BackupHeader;
+import io.mainstay.common.backup.BackupFrame;
+import io.mainstay.common.backup.BackupFrameWriter;
+import io.mainstay.platform.Clock;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+class BackupSchedulerTest {
+
+    @TempDir Path directory;
+
+    private Instant now = Instant.parse("2026-03-01T10:20:30Z");
+    private String failureMessage = "";
+    private boolean truncated;
+
+    private BackupScheduler schedule(int keep, Integer... hours) {
+        Clock clock =
+                new Clock() {
+                    @Override
+                    public long wallMs() {
+                        return now.toEpochMilli();
+                    }
+
+                    @Override
+                    public long nanoTime() {
+                        return 0;
+                    }
+                };
+        return new BackupScheduler(
+                new BackupScheduler.Plan(
+                        directory, new TreeSet<>(List.of(hours)), keep, ZoneOffset.UTC),
+                "node/1",
+                this::write,
+                clock);
+    }
+
+    private void write(OutputStream to) throws IOException {
+        if (!failureMessage.isEmpty()) {
+            throw new IOException(failureMessage);
+        }
+        BackupFrameWriter frames = new BackupFrameWriter(to);
+        frames.write(
+                BackupFrame.Type.HEAD,
+                new BackupHeader(now.toString(), "node/1", "0", "c", 1 << 24, 0, true).encode());
+        if (!truncated) {
+            frames.write(BackupFrame.Type.END);
+        }
+    }
+
+    private List<String> files() throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Test
+    void firstBackupIsImmediateAndNextIsOnSchedule() throws IOException {
+        BackupScheduler schedule = schedule(7, 2, 14);
+        schedule.runIfDue();
+        assertThat(files()).containsExactly("mainstay-node_1-20260301T102030Z.backup");
+        now = Instant.parse("2026-03-01T13:59:59Z");
+        schedule.runIfDue();
+        assertThat(files()).hasSize(1);
+        now = Instant.parse("2026-03-01T14:00:00Z");
+        schedule.runIfDue();
+        schedule.runIfDue();
+        assertThat(files()).hasSize(2);
+        // Off from here on; the hour passes, and the next process makes up for it.
+        now = Instant.parse("2026-03-02T09:00:00Z");
+        schedule(7, 2, 14).runIfDue();
+        assertThat(files()).hasSize(3).last().isEqualTo("mainstay-node_1-20260302T090000Z.backup");
+    }
+
+    @Test
+    void newestBackupsAndUnrelatedFilesAreKept() throws IOException {
+        Files.writeString(directory.resolve("mainstay-node_1-mine.backup"), "");
+        Files.writeString(directory.resolve("mainstay-node_2-20200101T000000Z.backup"), "");
+        BackupScheduler schedule = schedule(2, 0);
+        for (int day = 1; day <= 4; day++) {
+            now = Instant.parse("2026-03-0%dT00:00:01Z".formatted(day));
+            schedule.runIfDue();
+        }
+        assertThat(files())
+                .containsExactly(
+                        "mainstay-node_1-20260303T000001Z.backup",
+                        "mainstay-node_1-20260304T000001Z.backup",
+                        "mainstay-node_1-mine.backup",
+                        "mainstay-node_2-20200101T000000Z.backup");
+    }
+
+    @Test
+    void incompleteBackupIsDeletedAndReportedUntilOneSucceeds() throws IOException {
+        BackupScheduler schedule = schedule(7, 2);
+        truncated = true;
+        schedule.runIfDue();
+        assertThat(files()).isEmpty();
+        assertThat(schedule.failure()).isNotEmpty();
+        truncated = false;
+        failureMessage = "the disk is full";
+        now = now.plusSeconds(601);
+        schedule.runIfDue();
+        assertThat(schedule.failure()).isEqualTo("the disk is full");
+        failureMessage = "";
+        schedule.runIfDue();
+        assertThat(files()).as("not tried again at once").isEmpty();
+        now = now.plusSeconds(601);
+        schedule.runIfDue();
+        assertThat(files()).hasSize(1);
+        assertThat(schedule.failure()).isEmpty();
+    }
+}

@@ -1,0 +1,119 @@
+package io.mainstay.server.house;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.server.config.ConfigException;
+import io.mainstay.server.config.ConfigLoader;
+import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.config.SettingsCatalog;
+import io.mainstay.server.node.ServerNode;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/// What is added to a house takes part in everything without a line anywhere else.
+@Timeout(600)
+class ServerModulesTest {
+
+    private static final SettingsCatalog WITH_PROBE =
+            SettingsCatalog.of(ServerModules.MAINSTAY.with(ExampleDomain::new).with(new ExampleHead()));
+
+    @TempDir Path directory;
+
+    /// A node with nobody else's heads.
+    private NodeConfig config(Map<String, String> flags, Map<String, String> environment)
+            throws ConfigException {
+        Map<String, String> all = otherHeadsDisabled();
+        all.put("probe.port", "0");
+        all.putAll(flags);
+        return ConfigLoader.load(WITH_PROBE, null, all, environment);
+    }
+
+    private Map<String, String> otherHeadsDisabled() {
+        Map<String, String> all = new HashMap<>();
+        all.put("data.dir", directory.toString());
+        all.put("journal.segment-bytes", "16MiB");
+        ServerModules.MAINSTAY.heads().stream()
+                .flatMap(head -> head.ports().stream())
+                .forEach(port -> all.put(port.id() + ".enabled", "false"));
+        return all;
+    }
+
+    private static String visit(ServerNode node) throws IOException {
+        URI address = URI.create(node.addresses().get("probe"));
+        try (Socket client = new Socket(address.getHost(), address.getPort())) {
+            client.getOutputStream().write('?');
+            return new BufferedReader(
+                            new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8))
+                    .readLine();
+        }
+    }
+
+    @Test
+    void addedHeadCallsAddedDomainWhoseStateIsDurable() throws Exception {
+        NodeConfig config = config(Map.of(), Map.of("MAINSTAY_PROBE_GREETING", "good day"));
+
+        try (ServerNode node = ServerNode.start(config)) {
+            assertThat(node.addresses()).containsOnlyKeys("probe");
+            assertThat(visit(node)).isEqualTo("good day 1");
+            assertThat(visit(node)).isEqualTo("good day 2");
+        }
+        try (ServerNode node = ServerNode.start(config)) {
+            assertThat(visit(node)).isEqualTo("good day 3");
+        }
+    }
+
+    @Test
+    void disabledHeadBindsNoPort() throws Exception {
+        try (ServerNode node = ServerNode.start(config(Map.of("probe.enabled", "false"), Map.of()))) {
+            assertThat(node.addresses()).isEmpty();
+        }
+    }
+
+    /// Whoever had a program on that port before the head came goes on as before.
+    @Test
+    void unconfiguredHeadYieldsAPortInUse() throws Exception {
+        int usual = 4711;
+        try (ServerSocket other = new ServerSocket()) {
+            other.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), usual));
+            Map<String, String> all = otherHeadsDisabled();
+            try (ServerNode node = ServerNode.start(ConfigLoader.load(WITH_PROBE, null, all, Map.of()))) {
+                assertThat(node.addresses()).isEmpty();
+            }
+            all.put("probe.port", "" + usual);
+            NodeConfig asked = ConfigLoader.load(WITH_PROBE, null, all, Map.of());
+            assertThatThrownBy(() -> ServerNode.start(asked))
+                    .isInstanceOf(PortUnavailableException.class)
+                    .hasMessageContaining("probe.port");
+        }
+    }
+
+    @Test
+    void headRejectsInvalidSettings() {
+        assertThatThrownBy(() -> config(Map.of("probe.greeting", " "), Map.of()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessage("-X probe.greeting: probe.greeting must not be empty");
+    }
+
+    @Test
+    void keysOfAMissingHeadAreUnknown() {
+        assertThatThrownBy(() -> ConfigLoader.load(null, Map.of("probe.port", "1"), Map.of()))
+                .hasMessageContaining("there is no setting probe.port");
+    }
+}

@@ -1,0 +1,171 @@
+package io.mainstay.testkit;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// One instance of the shop of `examples/demo-service`: a stock Spring Cloud application in a JVM of its own.
+public final class DemoServiceProcess implements AutoCloseable {
+    /// Six that start at once beside other work take minutes. One that ends is noticed at once.
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(15);
+
+    private static final List<String> FLAGS = JavaProcess.quickStartFlags("96m");
+
+    private static final Pattern EVENT_PATTERN =
+            Pattern.compile(
+                    "\\{\"atMs\":(\\d+),\"service\":\"([^\"]+)\",\"instance\":\"[^\"]+(:\\d+)\","
+                            + "\"present\":(true|false)\\}");
+
+    private final String name;
+    private final int port;
+    private final JavaProcess process;
+
+    private DemoServiceProcess(String name, int port, JavaProcess process) {
+        this.name = name;
+        this.port = port;
+        this.process = process;
+    }
+
+    /// This client saw an instance come (`present`) or go.
+    ///
+    /// @param atMs Unix time of the fetch
+    /// @param id as registered
+    public record DiscoveryEvent(long atMs, String id, boolean present) {}
+
+    /// Starts it; returns at once.
+    ///
+    /// @param target build folder of the module `examples/demo-service`
+    /// @param name the part it plays: order, inventory, payment or notification
+    /// @param more further arguments of the application
+    public static DemoServiceProcess launch(
+            Path java, Path target, Path logs, String name, String eurekaUrl, String... extraArguments) {
+        return launch(
+                java,
+                target,
+                logs,
+                name,
+                List.of("--eureka.client.service-url.defaultZone=" + eurekaUrl),
+                List.of(extraArguments));
+    }
+
+    /// As [#launch], with our starter in place of Eureka's.
+    ///
+    /// @param target build folder of `examples/demo-service-streaming`, or of the older line
+    /// @param grpcPort of a node on loopback
+    public static DemoServiceProcess launchStreaming(
+            Path java, Path target, Path logs, String name, int grpcPort, String... extraArguments) {
+        return launchStreaming(java, target, logs, name, "127.0.0.1:" + grpcPort, extraArguments);
+    }
+
+    /// As the other, for a cluster.
+    ///
+    /// @param addresses of its nodes, `host:port`, with commas
+    public static DemoServiceProcess launchStreaming(
+            Path java, Path target, Path logs, String name, String addresses, String... extraArguments) {
+        return launch(
+                java,
+                target,
+                logs,
+                name,
+                List.of(
+                        "--mainstay.client.addresses=" + addresses,
+                        // Else the host's own name and address; the server listens on loopback
+                        // only.
+                        "--mainstay.discovery.hostname=127.0.0.1",
+                        "--mainstay.discovery.instance-id=${spring.application.name}:${server.port}",
+                        // So that an instance of a service that is new to it is seen soon.
+                        "--mainstay.discovery.catalog-interval=500ms"),
+                List.of(extraArguments));
+    }
+
+    private static DemoServiceProcess launch(
+            Path java,
+            Path target,
+            Path logs,
+            String name,
+            List<String> registry,
+            List<String> extraArguments) {
+        int port = ReservedPorts.reserve();
+        List<String> arguments = new ArrayList<>();
+        arguments.add("--spring.application.name=" + name);
+        arguments.add("--server.port=" + port);
+        arguments.addAll(registry);
+        arguments.addAll(extraArguments);
+        return new DemoServiceProcess(
+                name,
+                port,
+                JavaProcess.start(
+                        new JavaProcess.Command(
+                                name + ":" + port,
+                                java,
+                                FLAGS,
+                                JavaProcess.classpathOf(target),
+                                "io.mainstay.demo.service.DemoService",
+                                arguments,
+                                logs.resolve(name + "-" + port + ".log"))));
+    }
+
+    /// As registered: `notification:4711`.
+    public String id() {
+        return name + ":" + port;
+    }
+
+    public String url() {
+        return "http://127.0.0.1:" + port;
+    }
+
+    public JavaProcess process() {
+        return process;
+    }
+
+    /// Waits until it answers.
+    public void awaitStarted() {
+        Conditions.await(
+                id() + " to answer",
+                START_TIMEOUT,
+                () -> {
+                    if (!process.isAlive()) {
+                        throw new AssertionError(id() + " ended:\n" + process.log());
+                    }
+                    return TestHttp.get(url() + "/sightings").status() == 200;
+                });
+    }
+
+    /// What this instance saw of the others, oldest first.
+    public List<DiscoveryEvent> discoveryEvents() throws IOException, InterruptedException {
+        List<DiscoveryEvent> events = new ArrayList<>();
+        Matcher matcher = EVENT_PATTERN.matcher(TestHttp.get(url() + "/sightings").body());
+        while (matcher.find()) {
+            events.add(
+                    new DiscoveryEvent(
+                            Long.parseLong(matcher.group(1)),
+                            matcher.group(2) + matcher.group(3),
+                            matcher.group(4).equals("true")));
+        }
+        return events;
+    }
+
+    /// Ids of the instances that it would call now.
+    public Set<String> visibleInstances() throws IOException, InterruptedException {
+        Set<String> visible = new TreeSet<>();
+        for (DiscoveryEvent event : discoveryEvents()) {
+            if (event.present()) {
+                visible.add(event.id());
+            } else {
+                visible.remove(event.id());
+            }
+        }
+        return visible;
+    }
+
+    @Override
+    public void close() {
+        process.close();
+    }
+}
