@@ -22,23 +22,23 @@ import javax.net.ssl.SSLException;
 /// The admin API of one node over HTTP. Every failure is a [CliException] with the exit code that belongs to it.
 public final class AdminClient {
 
-    private static final Duration CONNECT = Duration.ofSeconds(2);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     /// Until a long answer begins.
-    private static final Duration FIRST_BYTES = Duration.ofMinutes(2);
+    private static final Duration STREAM_START_TIMEOUT = Duration.ofMinutes(2);
 
     /// Servers close connections that nobody uses; one that was used just now is there.
-    private static final long REUSED_FOR_NANOS = 1_000_000_000L;
+    private static final long MAX_IDLE_NANOS = 1_000_000_000L;
 
     private final URI server;
     private final @Nullable String authorization;
-    private final @Nullable SSLContext trust;
+    private final @Nullable SSLContext sslContext;
     private final Duration timeout;
 
     /// The connection of the last call, if another can have it.
-    private final AtomicReference<@Nullable Idle> idle = new AtomicReference<>();
+    private final AtomicReference<@Nullable IdleConnection> idle = new AtomicReference<>();
 
-    private record Idle(NodeConnection connection, long sinceNanos) {}
+    private record IdleConnection(AdminHttpConnection connection, long sinceNanos) {}
 
     /// @param authorization value of the header, or null for none
     /// @param trust who vouches for an https node; null for those that the JDK trusts
@@ -46,22 +46,22 @@ public final class AdminClient {
     public AdminClient(
             URI server,
             @Nullable String authorization,
-            @Nullable SSLContext trust,
+            @Nullable SSLContext sslContext,
             Duration timeout) {
         this.server = server;
         this.authorization = authorization;
-        this.trust = trust;
+        this.sslContext = sslContext;
         this.timeout = timeout;
     }
 
     /// With TLS the handshake counts, which a JVM that was just started does slowly.
     private static Duration connectTimeout(URI server, Duration timeout) {
         boolean tls = "https".equals(server.getScheme());
-        return tls || timeout.compareTo(CONNECT) < 0 ? timeout : CONNECT;
+        return tls || timeout.compareTo(CONNECT_TIMEOUT) < 0 ? timeout : CONNECT_TIMEOUT;
     }
 
     /// A name as one segment of a path.
-    public static String segment(String name) {
+    public static String encodeSegment(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
@@ -98,40 +98,40 @@ public final class AdminClient {
                 switch (body) {
                     case null -> new byte[0];
                     case byte[] file -> file;
-                    default -> Json.write(body).getBytes(StandardCharsets.UTF_8);
+                    default -> CliJson.write(body).getBytes(StandardCharsets.UTF_8);
                 };
         List<String> lines = new ArrayList<>(List.of(headers));
         if (body != null) {
             lines.addAll(List.of("Content-Type", type));
         }
-        Asked asked = ask(method, path, lines, bytes, timeout);
-        String answer = asked.text();
-        if (asked.answer.status() >= 300) {
-            throw refusal(asked.answer.status(), answer);
+        PendingResponse pending = send(method, path, lines, bytes, timeout);
+        String response = pending.readBody();
+        if (pending.response.status() >= 300) {
+            throw toRejection(pending.response.status(), response);
         }
-        return answer.isBlank() ? null : Json.parse(answer);
+        return response.isBlank() ? null : CliJson.parse(response);
     }
 
     /// A long answer, whose bytes the caller reads and closes.
     public InputStream stream(String path) {
-        return open(path, List.of(), FIRST_BYTES);
+        return open(path, List.of(), STREAM_START_TIMEOUT);
     }
 
-    private InputStream open(String path, List<String> headers, Duration firstBytes) {
-        Asked asked = ask("GET", path, headers, new byte[0], firstBytes);
-        if (asked.answer.status() >= 300) {
-            throw refusal(asked.answer.status(), asked.text());
+    private InputStream open(String path, List<String> headers, Duration responseTimeout) {
+        PendingResponse pending = send("GET", path, headers, new byte[0], responseTimeout);
+        if (pending.response.status() >= 300) {
+            throw toRejection(pending.response.status(), pending.readBody());
         }
         try {
-            asked.connection.waitForEver();
-        } catch (IOException broken) {
-            throw failure(broken);
+            pending.connection.disableReadTimeout();
+        } catch (IOException cause) {
+            throw toCliException(cause);
         }
-        return asked.answer.body();
+        return pending.response.body();
     }
 
     /// Calls `event` with the data of each server-sent event until it returns false or the node ends the stream.
-    public void events(String path, Predicate<String> event) {
+    public void streamEvents(String path, Predicate<String> event) {
         InputStream body = open(path, List.of("Accept", "text/event-stream"), timeout);
         try (BufferedReader lines =
                 new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
@@ -146,64 +146,64 @@ public final class AdminClient {
                     data.setLength(0);
                 }
             }
-        } catch (IOException broken) {
+        } catch (IOException cause) {
             throw new CliException(
-                    ExitCode.CANNOT_CONNECT, server + " closed the stream of events", broken);
+                    ExitCode.CANNOT_CONNECT, server + " closed the stream of events", cause);
         }
     }
 
     /// An answer whose body is still to be read, and where it comes from.
-    private final class Asked {
+    private final class PendingResponse {
 
-        private final NodeConnection connection;
-        private final NodeConnection.Answer answer;
+        private final AdminHttpConnection connection;
+        private final AdminHttpConnection.HttpResponse response;
 
-        private Asked(NodeConnection connection, NodeConnection.Answer answer) {
+        private PendingResponse(AdminHttpConnection connection, AdminHttpConnection.HttpResponse response) {
             this.connection = connection;
-            this.answer = answer;
+            this.response = response;
         }
 
         /// All of the body; the connection is for the next call then.
-        private String text() {
+        private String readBody() {
             try {
-                String text = new String(answer.body().readAllBytes(), StandardCharsets.UTF_8);
-                if (answer.stays() && answer.body().leavesTheConnection()) {
-                    idle.set(new Idle(connection, System.nanoTime()));
+                String text = new String(response.body().readAllBytes(), StandardCharsets.UTF_8);
+                if (response.keepAlive() && response.body().isConnectionReusable()) {
+                    idle.set(new IdleConnection(connection, System.nanoTime()));
                 } else {
                     connection.close();
                 }
                 return text;
-            } catch (IOException broken) {
+            } catch (IOException cause) {
                 connection.close();
-                throw failure(broken);
+                throw toCliException(cause);
             }
         }
     }
 
-    private Asked ask(
-            String method, String path, List<String> headers, byte[] body, Duration firstBytes) {
-        String head = head(method, path, headers, body.length);
-        NodeConnection connection = connection();
+    private PendingResponse send(
+            String method, String path, List<String> headers, byte[] body, Duration responseTimeout) {
+        String head = requestHead(method, path, headers, body.length);
+        AdminHttpConnection connection = acquireConnection();
         try {
-            return new Asked(connection, connection.ask(head, body, firstBytes));
-        } catch (IOException broken) {
+            return new PendingResponse(connection, connection.exchange(head, body, responseTimeout));
+        } catch (IOException cause) {
             connection.close();
-            throw failure(broken);
+            throw toCliException(cause);
         }
     }
 
-    private NodeConnection connection() {
-        Idle last = idle.getAndSet(null);
+    private AdminHttpConnection acquireConnection() {
+        IdleConnection last = idle.getAndSet(null);
         if (last != null) {
-            if (System.nanoTime() - last.sinceNanos < REUSED_FOR_NANOS) {
+            if (System.nanoTime() - last.sinceNanos < MAX_IDLE_NANOS) {
                 return last.connection;
             }
             last.connection.close();
         }
         try {
-            return NodeConnection.open(server, trust, connectTimeout(server, timeout));
+            return AdminHttpConnection.open(server, sslContext, connectTimeout(server, timeout));
         } catch (SSLException untrusted) {
-            throw failure(untrusted);
+            throw toCliException(untrusted);
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.CANNOT_CONNECT,
@@ -214,36 +214,36 @@ public final class AdminClient {
         }
     }
 
-    private String head(String method, String path, List<String> headers, int length) {
+    private String requestHead(String method, String path, List<String> headers, int length) {
         URI address = URI.create(URI.create(server + "/api/v1" + path).toASCIIString());
         String query = address.getRawQuery();
         StringBuilder head = new StringBuilder(method).append(' ').append(address.getRawPath());
         head.append(query == null ? "" : "?" + query).append(" HTTP/1.1\r\n");
         int port = address.getPort();
-        header(head, "Host", address.getHost() + (port < 0 ? "" : ":" + port));
-        header(head, "User-Agent", "mainstay");
+        appendHeader(head, "Host", address.getHost() + (port < 0 ? "" : ":" + port));
+        appendHeader(head, "User-Agent", "mainstay");
         if (length > 0 || !method.equals("GET")) {
-            header(head, "Content-Length", "" + length);
+            appendHeader(head, "Content-Length", "" + length);
         }
         for (int i = 0; i < headers.size(); i += 2) {
-            header(head, headers.get(i), headers.get(i + 1));
+            appendHeader(head, headers.get(i), headers.get(i + 1));
         }
         if (authorization != null) {
             if (!authorization.chars().allMatch(c -> c >= ' ' && c < 127)) {
                 throw new CliException(
                         ExitCode.USAGE, "--token has characters that are in no token");
             }
-            header(head, "Authorization", authorization);
+            appendHeader(head, "Authorization", authorization);
         }
         return head.append("\r\n").toString();
     }
 
-    private static void header(StringBuilder head, String name, String value) {
+    private static void appendHeader(StringBuilder head, String name, String value) {
         head.append(name).append(": ").append(value).append("\r\n");
     }
 
-    private CliException failure(IOException broken) {
-        return switch (broken) {
+    private CliException toCliException(IOException cause) {
+        return switch (cause) {
             case SocketTimeoutException e ->
                     new CliException(
                             ExitCode.TIMEOUT,
@@ -260,26 +260,26 @@ public final class AdminClient {
             default ->
                     new CliException(
                             ExitCode.CANNOT_CONNECT,
-                            server + " broke the connection: " + broken.getMessage(),
-                            broken);
+                            server + " broke the connection: " + cause.getMessage(),
+                            cause);
         };
     }
 
-    private CliException refusal(int status, String body) {
-        String sentence = Table.text(sentence(status, body));
+    private CliException toRejection(int status, String body) {
+        String message = TextTable.text(errorMessage(status, body));
         String hint =
                 status == 401
                         ? " Give --token (or MAINSTAY_TOKEN), or --user with MAINSTAY_PASSWORD."
                         : "";
-        return new CliException(ExitCode.ofStatus(status), sentence + hint);
+        return new CliException(ExitCode.ofStatus(status), message + hint);
     }
 
-    private String sentence(int status, String body) {
+    private String errorMessage(int status, String body) {
         try {
-            Object answer = body.startsWith("{") ? Json.parse(body) : null;
+            Object response = body.startsWith("{") ? CliJson.parse(body) : null;
             for (String name : new String[] {"message", "detail", "error", "title"}) {
-                if (Json.member(answer, name) instanceof String text && !text.isBlank()) {
-                    return Json.member(answer, "allowed") instanceof String allowed
+                if (CliJson.member(response, name) instanceof String text && !text.isBlank()) {
+                    return CliJson.member(response, "allowed") instanceof String allowed
                                     && !allowed.isBlank()
                             ? text + "; allowed: " + allowed
                             : text;

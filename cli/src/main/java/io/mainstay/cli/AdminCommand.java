@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /// A command on a running node. The sub-class asks and shows; options, form of the output and failures are here.
-public abstract class AdminCommand implements Callable<Integer>, NameSource {
+public abstract class AdminCommand implements Callable<Integer>, CompletionSource {
 
     @Mixin private ServerOptions server = new ServerOptions();
 
@@ -23,7 +23,7 @@ public abstract class AdminCommand implements Callable<Integer>, NameSource {
             paramLabel = "FORM",
             defaultValue = "table",
             description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
-    private Form form = Form.TABLE;
+    private OutputFormat format = OutputFormat.TABLE;
 
     @Option(
             names = {"-q", "--quiet"},
@@ -39,7 +39,7 @@ public abstract class AdminCommand implements Callable<Integer>, NameSource {
     @Spec private @Nullable CommandSpec spec;
 
     /// How results are printed.
-    public enum Form {
+    public enum OutputFormat {
         TABLE,
         JSON;
 
@@ -51,17 +51,17 @@ public abstract class AdminCommand implements Callable<Integer>, NameSource {
 
     @Override
     public final Integer call() {
-        Listing listing = listing();
+        ListOptions listing = listOptions();
         if (listing != null) {
-            listing.check();
+            listing.validate();
         }
         AdminClient client = server.client();
-        return listing != null && listing.watches() ? listing.repeat(this, client) : run(client);
+        return listing != null && listing.isWatching() ? listing.watch(this, client) : run(client);
     }
 
-    private @Nullable Listing listing() {
-        CommandSpec mixin = spec == null ? null : spec.mixins().get(Listing.NAME);
-        return mixin != null && mixin.userObject() instanceof Listing listing ? listing : null;
+    private @Nullable ListOptions listOptions() {
+        CommandSpec mixin = spec == null ? null : spec.mixins().get(ListOptions.NAME);
+        return mixin != null && mixin.userObject() instanceof ListOptions listing ? listing : null;
     }
 
     /// Which node is asked, and who asks.
@@ -70,16 +70,16 @@ public abstract class AdminCommand implements Callable<Integer>, NameSource {
     }
 
     @Override
-    public final List<String> names(String what, String word) {
-        if (what.equals("SERVER")) {
-            return List.copyOf(SavedServers.load().all().keySet());
+    public final List<String> completions(String label, String prefix) {
+        if (label.equals("SERVER")) {
+            return List.copyOf(SavedServerStore.load().all().keySet());
         }
-        NodeNames names = NodeNames.of(what, this);
-        return names == null || server.wouldAsk() ? List.of() : names.list(server.client(), word);
+        CompletionEndpoint names = CompletionEndpoint.of(label, this);
+        return names == null || server.wouldPromptForPassword() ? List.of() : names.list(server.client(), prefix);
     }
 
     /// The part of the node that the command is about, as a query: `?vhost=orders`.
-    protected String scope() {
+    protected String scopeQuery() {
         return "?";
     }
 
@@ -96,11 +96,11 @@ public abstract class AdminCommand implements Callable<Integer>, NameSource {
         return server.ownPassword(name);
     }
 
-    protected final boolean json() {
-        return form == Form.JSON;
+    protected final boolean isJsonOutput() {
+        return format == OutputFormat.JSON;
     }
 
-    protected final boolean quiet() {
+    protected final boolean isQuiet() {
         return quiet;
     }
 
@@ -113,70 +113,70 @@ public abstract class AdminCommand implements Callable<Integer>, NameSource {
     }
 
     private CommandLine commandLine() {
-        CommandSpec present = spec;
-        if (present == null) {
+        CommandSpec injected = spec;
+        if (injected == null) {
             throw new IllegalStateException("the command was not made by its command line");
         }
-        return present.commandLine();
+        return injected.commandLine();
     }
 
     /// Prints `answer` as JSON, or what `table` makes of it.
-    protected final void show(@Nullable Object answer, java.util.function.Supplier<Table> table) {
+    protected final void show(@Nullable Object response, java.util.function.Supplier<TextTable> table) {
         if (quiet) {
             return;
         }
-        Listing listing = listing();
-        if (json()) {
-            out().println(Json.write(listing == null ? answer : listing.cut(answer)));
+        ListOptions listing = listOptions();
+        if (isJsonOutput()) {
+            out().println(CliJson.write(listing == null ? response : listing.truncate(response)));
             out().flush();
             return;
         }
-        Table rows = table.get();
+        TextTable rows = table.get();
         if (listing != null && rows.size() > listing.limit()) {
-            int more = rows.size() - listing.limit();
-            rows.first(listing.limit()).print(out());
+            int omitted = rows.size() - listing.limit();
+            rows.truncate(listing.limit()).print(out());
             // Not among the rows, which a program may read.
-            err().println("and " + more + " more");
+            err().println("and " + omitted + " more");
         } else {
             rows.print(out());
         }
     }
 
     /// Says what has been done: a sentence, or the node's answer with `-o json`.
-    protected final void done(@Nullable Object answer, String sentence) {
+    protected final void printResult(@Nullable Object response, String message) {
         if (quiet) {
             return;
         }
-        out().println(json() ? Json.write(answer) : sentence);
+        out().println(isJsonOutput() ? CliJson.write(response) : message);
         out().flush();
     }
 
     /// Says what a command brings about; asks on a terminal whether to go on, and goes on in a script.
     ///
     /// @param consequence empty: there is nothing to say
-    protected final void goOn(boolean yes, String consequence) {
-        if (consequence.isEmpty()) {
+    protected final void warnOrConfirm(boolean yes, String warning) {
+        if (warning.isEmpty()) {
             return;
         }
         Console console = System.console();
         if (!yes && console != null && console.isTerminal()) {
-            confirm(false, consequence + " Go on?");
+            confirm(false, warning + " Go on?");
         } else if (!quiet && spec != null) {
-            spec.commandLine().getErr().println("mainstay: " + consequence);
+            spec.commandLine().getErr().println("mainstay: " + warning);
         }
     }
 
     /// Asks on a terminal; elsewhere `--yes` is needed.
-    protected final void confirm(boolean yes, String question) {
+    protected final void confirm(boolean yes, String prompt) {
         if (yes) {
             return;
         }
         Console console = System.console();
         if (console == null || !console.isTerminal()) {
-            throw new CliException(ExitCode.USAGE, question + " Give --yes to say so.");
+            throw new CliException(ExitCode.USAGE, prompt + " Give --yes to say so.");
         }
-        String answer = console.readLine("%s [y/N] ", question);
-        if (answer == null || !answer.strip().equalsIgnoreCase("y")) {
+        String response = console.readLine("%s [y/N] ", prompt);
+        if (response == null || !response.strip().equalsIgnoreCase("y")) {
             throw new CliException(ExitCode.FAILED, "nothing was changed");
         }
     }

@@ -43,9 +43,9 @@ import java.util.Set;
         })
 public final class BackupCommand extends AdminCommand {
 
-    private static final String UNFINISHED = ".part";
-    private static final int PIECE_BYTES = 256 << 10;
-    private static final long TELL_EACH_BYTES = 16L << 20;
+    private static final String PARTIAL_SUFFIX = ".part";
+    private static final int BUFFER_BYTES = 256 << 10;
+    private static final long PROGRESS_INTERVAL_BYTES = 16L << 20;
 
     @Parameters(
             arity = "0..1",
@@ -62,49 +62,49 @@ public final class BackupCommand extends AdminCommand {
         if (chosen != null && Files.isDirectory(chosen)) {
             throw new CliException(ExitCode.USAGE, chosen + " is a directory: name a file in it");
         }
-        refuseOld(chosen);
-        Path folder = chosen == null ? Path.of("") : chosen.toAbsolutePath().getParent();
-        try (InputStream answer = client.stream("/backup")) {
-            Path unfinished =
+        rejectExisting(chosen);
+        Path directory = chosen == null ? Path.of("") : chosen.toAbsolutePath().getParent();
+        try (InputStream response = client.stream("/backup")) {
+            Path partialFile =
                     Files.createTempFile(
-                            folder == null ? Path.of("/") : folder.toAbsolutePath(),
+                            directory == null ? Path.of("/") : directory.toAbsolutePath(),
                             "mainstay-",
-                            UNFINISHED,
+                            PARTIAL_SUFFIX,
                             PosixFilePermissions.asFileAttribute(
                                     PosixFilePermissions.fromString("rw-------")));
             try {
-                Taken taken = take(answer, unfinished);
-                Path named = chosen == null ? usualName(taken.head) : chosen;
-                refuseOld(named);
+                Download download = download(response, partialFile);
+                Path target = chosen == null ? defaultFileName(download.head) : chosen;
+                rejectExisting(target);
                 Files.move(
-                        unfinished,
-                        named,
+                        partialFile,
+                        target,
                         StandardCopyOption.REPLACE_EXISTING,
                         StandardCopyOption.ATOMIC_MOVE);
-                syncDirectory(unfinished.getParent());
-                tell(taken, named);
+                syncDirectory(partialFile.getParent());
+                printSummary(download, target);
             } finally {
-                Files.deleteIfExists(unfinished);
+                Files.deleteIfExists(partialFile);
             }
         } catch (IOException | UncheckedIOException e) {
-            throw new CliException(ExitCode.FAILED, "there is no backup: " + reason(e), e);
+            throw new CliException(ExitCode.FAILED, "there is no backup: " + failureMessage(e), e);
         }
         return ExitCode.OK;
     }
 
-    private static String reason(Exception failure) {
-        String said = String.valueOf(failure.getMessage());
-        return failure instanceof SocketException ? "the node broke the connection: " + said : said;
+    private static String failureMessage(Exception failure) {
+        String message = String.valueOf(failure.getMessage());
+        return failure instanceof SocketException ? "the node broke the connection: " + message : message;
     }
 
-    private void refuseOld(@Nullable Path there) {
-        if (there != null && !force && Files.exists(there)) {
+    private void rejectExisting(@Nullable Path path) {
+        if (path != null && !force && Files.exists(path)) {
             throw new CliException(
-                    ExitCode.CONFLICT, there + " is there already: --force replaces it");
+                    ExitCode.CONFLICT, path + " is there already: --force replaces it");
         }
     }
 
-    private static Path usualName(BackupHeader head) {
+    private static Path defaultFileName(BackupHeader head) {
         return Path.of(
                 "mainstay-%s-%s.backup"
                         .formatted(
@@ -112,60 +112,60 @@ public final class BackupCommand extends AdminCommand {
                                 head.createdAt().replaceAll("[^0-9TZ]", "")));
     }
 
-    private record Taken(BackupHeader head, long bytes) {}
+    private record Download(BackupHeader head, long bytes) {}
 
     /// Writes what comes, checks it meanwhile, and returns when it is on the disk.
-    private Taken take(InputStream answer, Path to) throws IOException {
+    private Download download(InputStream response, Path to) throws IOException {
         try (FileChannel file = FileChannel.open(to, Set.of(StandardOpenOption.WRITE))) {
             OutputStream copy = Channels.newOutputStream(file);
-            InputStream pieces = new BufferedInputStream(new Copying(answer, copy), PIECE_BYTES);
-            BackupFrameReader frames = new BackupFrameReader(pieces, "what the node sent");
+            InputStream buffered = new BufferedInputStream(new TeeInputStream(response, copy), BUFFER_BYTES);
+            BackupFrameReader frames = new BackupFrameReader(buffered, "what the node sent");
             BackupHeader head = BackupHeader.decode(frames.next());
-            long told = 0;
+            long reportedPosition = 0;
             while (frames.next().type() != BackupFrame.Type.END) {
-                if (frames.position() - told >= TELL_EACH_BYTES && shows()) {
-                    told = frames.position();
-                    err().printf("\r%,d MB", told / 1_000_000);
+                if (frames.position() - reportedPosition >= PROGRESS_INTERVAL_BYTES && showsProgress()) {
+                    reportedPosition = frames.position();
+                    err().printf("\r%,d MB", reportedPosition / 1_000_000);
                     err().flush();
                 }
             }
-            if (told > 0) {
+            if (reportedPosition > 0) {
                 err().print("\r                    \r");
                 err().flush();
             }
             file.force(true);
-            return new Taken(head, frames.position());
+            return new Download(head, frames.position());
         }
     }
 
-    private boolean shows() {
-        return !quiet() && Terminal.isThere();
+    private boolean showsProgress() {
+        return !isQuiet() && TerminalInfo.isInteractive();
     }
 
-    private void tell(Taken taken, Path named) {
-        Map<String, Object> answer = new LinkedHashMap<>();
-        answer.put("file", named.toString());
-        answer.put("bytes", taken.bytes);
-        answer.put("node", taken.head.node());
-        answer.put("made", taken.head.createdAt());
-        answer.put("version", taken.head.version());
-        done(
-                answer,
+    private void printSummary(Download download, Path target) {
+        Map<String, Object> response = new LinkedHashMap<>();
+        response.put("file", target.toString());
+        response.put("bytes", download.bytes);
+        response.put("node", download.head.node());
+        response.put("made", download.head.createdAt());
+        response.put("version", download.head.version());
+        printResult(
+                response,
                 "%s holds %s as it was at %s (%,d KB)."
                         .formatted(
-                                named,
-                                taken.head.node(),
-                                taken.head.createdAt(),
-                                (taken.bytes + 999) / 1000));
+                                target,
+                                download.head.node(),
+                                download.head.createdAt(),
+                                (download.bytes + 999) / 1000));
     }
 
     /// Hands on what is read.
-    private static final class Copying extends InputStream {
+    private static final class TeeInputStream extends InputStream {
 
         private final InputStream from;
         private final OutputStream to;
 
-        Copying(InputStream from, OutputStream to) {
+        TeeInputStream(InputStream from, OutputStream to) {
             this.from = from;
             this.to = to;
         }

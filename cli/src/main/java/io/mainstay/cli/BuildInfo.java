@@ -11,11 +11,11 @@ import java.util.Properties;
 /// @param commit its first seven hexadecimal digits, `+` behind them if files were changed since; `unknown` for sources without git
 public record BuildInfo(String version, String commit) {
 
-    private static final BuildInfo PRESENT = read();
+    private static final BuildInfo CURRENT = read();
 
     /// Of the classes that run.
-    public static BuildInfo present() {
-        return PRESENT;
+    public static BuildInfo current() {
+        return CURRENT;
     }
 
     /// For people, as `0.2.0 (aff6185)`.

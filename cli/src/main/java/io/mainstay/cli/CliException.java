@@ -6,13 +6,13 @@ public final class CliException extends RuntimeException {
 
     private final int exitCode;
 
-    public CliException(int exitCode, String sentence) {
-        super(sentence);
+    public CliException(int exitCode, String message) {
+        super(message);
         this.exitCode = exitCode;
     }
 
-    public CliException(int exitCode, String sentence, Throwable cause) {
-        super(sentence, cause);
+    public CliException(int exitCode, String message, Throwable cause) {
+        super(message, cause);
         this.exitCode = exitCode;
     }
 

@@ -11,18 +11,18 @@ import java.util.function.Supplier;
 public final class CommandTree {
 
     private final CommandLine root;
-    private final @Nullable String called;
+    private final @Nullable String invoked;
 
     /// @param called name of the only command that is made; null for all
-    public CommandTree(CommandLine root, @Nullable String called) {
+    public CommandTree(CommandLine root, @Nullable String invoked) {
         this.root = root;
-        this.called = called;
+        this.invoked = invoked;
     }
 
     /// @param name the one in the annotation of `command`
     /// @param command gives the command, or a command line of it with more below
     public CommandTree add(String name, Supplier<Object> command) {
-        if (called == null || called.equals(name)) {
+        if (invoked == null || invoked.equals(name)) {
             root.addSubcommand(name, command.get());
         }
         return this;

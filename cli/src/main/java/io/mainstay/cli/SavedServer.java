@@ -16,17 +16,17 @@ public record SavedServer(
 
     static SavedServer of(@Nullable Object json) {
         return new SavedServer(
-                String.valueOf(Json.member(json, "url")),
+                String.valueOf(CliJson.member(json, "url")),
                 text(json, "token"),
                 text(json, "user"),
                 text(json, "ca"));
     }
 
     private static @Nullable String text(@Nullable Object json, String name) {
-        return Json.member(json, name) instanceof String text ? text : null;
+        return CliJson.member(json, name) instanceof String text ? text : null;
     }
 
-    Map<String, Object> json() {
+    Map<String, Object> toJson() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("url", url);
         put(fields, "token", token);

@@ -14,7 +14,7 @@ import java.util.Base64;
 /// Which node, and who asks. A password is never an argument, as others can read those.
 public final class ServerOptions {
 
-    private static final String LOCAL = "http://127.0.0.1:8700";
+    private static final String DEFAULT_URL = "http://127.0.0.1:8700";
 
     @Option(
             names = "--server",
@@ -23,7 +23,7 @@ public final class ServerOptions {
             showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER,
             description =
                     "The node's admin address, or a name that 'mainstay server save' gave it (MAINSTAY_SERVER; default "
-                            + LOCAL
+                            + DEFAULT_URL
                             + ").")
     private @Nullable String server;
 
@@ -45,7 +45,7 @@ public final class ServerOptions {
     private @Nullable String password;
 
     /// Whose password it is.
-    private @Nullable String asked;
+    private @Nullable String passwordOwner;
 
     @Option(
             names = "--ca",
@@ -68,26 +68,26 @@ public final class ServerOptions {
                     ExitCode.USAGE,
                     "--timeout is " + timeoutSeconds + ", allowed: 1 to 3600 seconds");
         }
-        SavedServer meant = meant();
+        SavedServer resolved = resolve();
         return new AdminClient(
-                address(meant.url()),
-                authorization(meant),
-                meant.ca() == null || meant.ca().isBlank() ? null : TrustedCa.of(meant.ca()),
+                parseAddress(resolved.url()),
+                authorization(resolved),
+                resolved.ca() == null || resolved.ca().isBlank() ? null : CaTrustLoader.load(resolved.ca()),
                 Duration.ofSeconds(timeoutSeconds));
     }
 
     /// What was given here goes before what was saved; a saved token goes to its own server only.
-    private SavedServer meant() {
+    private SavedServer resolve() {
         String given = server == null ? "" : server.strip();
-        SavedServer saved = given.contains("://") ? null : SavedServers.load().find(given);
+        SavedServer saved = given.contains("://") ? null : SavedServerStore.load().find(given);
         if (saved == null) {
-            return new SavedServer(given.isEmpty() ? LOCAL : given, token, user, ca);
+            return new SavedServer(given.isEmpty() ? DEFAULT_URL : given, token, user, ca);
         }
-        boolean someone = isGiven(token) || isGiven(user);
+        boolean hasCredentials = isGiven(token) || isGiven(user);
         return new SavedServer(
                 saved.url(),
-                someone ? token : saved.token(),
-                someone ? user : saved.user(),
+                hasCredentials ? token : saved.token(),
+                hasCredentials ? user : saved.user(),
                 isGiven(ca) ? ca : saved.ca());
     }
 
@@ -96,30 +96,30 @@ public final class ServerOptions {
     }
 
     /// Whether a password would be asked for.
-    boolean wouldAsk() {
-        SavedServer meant = meant();
-        return !isGiven(meant.token())
-                && isGiven(meant.user())
+    boolean wouldPromptForPassword() {
+        SavedServer resolved = resolve();
+        return !isGiven(resolved.token())
+                && isGiven(resolved.user())
                 && System.getenv("MAINSTAY_PASSWORD") == null;
     }
 
     /// What these options say, to be kept under a name.
     public SavedServer toSave() {
-        SavedServer meant = meant();
-        String file = meant.ca();
+        SavedServer resolved = resolve();
+        String file = resolved.ca();
         return new SavedServer(
-                address(meant.url()).toString(),
-                isGiven(meant.token()) ? meant.token() : null,
-                isGiven(meant.user()) ? meant.user() : null,
+                parseAddress(resolved.url()).toString(),
+                isGiven(resolved.token()) ? resolved.token() : null,
+                isGiven(resolved.user()) ? resolved.user() : null,
                 isGiven(file) ? Path.of(file).toAbsolutePath().toString() : null);
     }
 
     /// The password that was given or typed for `name`, if that is who asks; otherwise null.
     public @Nullable String ownPassword(String name) {
-        return name.equals(asked) ? password : null;
+        return name.equals(passwordOwner) ? password : null;
     }
 
-    private static URI address(String server) {
+    private static URI parseAddress(String server) {
         String text = server.endsWith("/") ? server.substring(0, server.length() - 1) : server;
         try {
             URI address = URI.create(text.contains("://") ? text : "http://" + text);
@@ -128,24 +128,24 @@ public final class ServerOptions {
                 return address;
             }
         } catch (IllegalArgumentException notAnAddress) {
-            throw new CliException(ExitCode.USAGE, noAddress(server), notAnAddress);
+            throw new CliException(ExitCode.USAGE, invalidAddressMessage(server), notAnAddress);
         }
-        throw new CliException(ExitCode.USAGE, noAddress(server));
+        throw new CliException(ExitCode.USAGE, invalidAddressMessage(server));
     }
 
-    private static String noAddress(String server) {
+    private static String invalidAddressMessage(String server) {
         return "--server is \"" + server + "\", allowed: an address like http://127.0.0.1:8700";
     }
 
-    private @Nullable String authorization(SavedServer meant) {
-        if (isGiven(meant.token())) {
-            return "Bearer " + meant.token();
+    private @Nullable String authorization(SavedServer resolved) {
+        if (isGiven(resolved.token())) {
+            return "Bearer " + resolved.token();
         }
-        String name = meant.user();
+        String name = resolved.user();
         if (name == null || name.isBlank()) {
             return null;
         }
-        asked = name;
+        passwordOwner = name;
         password = password(name);
         String pair = name + ":" + password;
         return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));

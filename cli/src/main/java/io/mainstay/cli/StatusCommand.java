@@ -41,66 +41,66 @@ public final class StatusCommand extends AdminCommand {
     private String since = "";
 
     /// What a node says of a port that asks for no credentials.
-    private static final String EVERYBODY = "everybody on this machine";
+    private static final String OPEN_ACCESS = "everybody on this machine";
 
     private static final List<Unit> UNITS =
             List.of(
-                    new Unit("Bytes", Quantity::bytes),
-                    new Unit("Ms", Quantity::millis),
-                    new Unit("Nanos", nanos -> Quantity.millis(nanos / 1_000_000)));
+                    new Unit("Bytes", QuantityFormatter::bytes),
+                    new Unit("Ms", QuantityFormatter::millis),
+                    new Unit("Nanos", nanos -> QuantityFormatter.millis(nanos / 1_000_000)));
 
     @Override
     protected int run(AdminClient client) {
-        long spanMs = since.isEmpty() ? 0 : PastHours.span(since);
+        long durationMs = since.isEmpty() ? 0 : StatusHistoryPrinter.parseDurationMs(since);
         Object overview = client.get("/overview");
-        Verdict verdict = Verdict.of(overview);
-        Object history = spanMs == 0 ? null : client.get("/history?lastMs=" + spanMs);
-        if (!quiet() && json()) {
-            out().println(Json.write(history == null ? overview : history));
+        HealthSummary health = HealthSummary.of(overview);
+        Object history = durationMs == 0 ? null : client.get("/history?lastMs=" + durationMs);
+        if (!isQuiet() && isJsonOutput()) {
+            out().println(CliJson.write(history == null ? overview : history));
             out().flush();
-        } else if (!quiet()) {
-            tell(overview, verdict);
+        } else if (!isQuiet()) {
+            printSummary(overview, health);
             if (history != null) {
                 out().println();
-                PastHours.print(history, spanMs, out());
+                StatusHistoryPrinter.print(history, durationMs, out());
             }
-            if (all || readByAScript()) {
+            if (all || isScriptOutput()) {
                 out().println();
                 table(overview).print(out());
             }
         }
-        return check && !verdict.healthy() || !verdict.serves() ? ExitCode.FAILED : ExitCode.OK;
+        return check && !health.isHealthy() || !health.isServing() ? ExitCode.FAILED : ExitCode.OK;
     }
 
     /// Whether the output may be for a script of the time before the verdict, which looks for its line among the figures.
-    private boolean readByAScript() {
-        return !check && since.isEmpty() && !Terminal.isThere();
+    private boolean isScriptOutput() {
+        return !check && since.isEmpty() && !TerminalInfo.isInteractive();
     }
 
-    private void tell(@Nullable Object overview, Verdict verdict) {
+    private void printSummary(@Nullable Object overview, HealthSummary health) {
         PrintWriter out = out();
         out.println(
                 "%s is %s, up %s."
                         .formatted(
-                                Table.text(Json.member(overview, "node")),
-                                verdict.shown(),
-                                Quantity.millis(number(overview, "uptimeMs"))));
-        for (Verdict.Problem problem : verdict.problems()) {
+                                TextTable.text(CliJson.member(overview, "node")),
+                                health.displayState(),
+                                QuantityFormatter.millis(number(overview, "uptimeMs"))));
+        for (HealthSummary.Problem problem : health.problems()) {
             out.println();
             out.println("  " + problem.problem() + ".");
             out.println("  -> " + problem.advice());
         }
-        for (Object note : Json.list(Json.at(overview, "health.notes"), "")) {
+        for (Object note : CliJson.list(CliJson.at(overview, "health.notes"), "")) {
             out.println();
-            out.println("  " + Table.sentence(note) + ".");
+            out.println("  " + TextTable.printableMessage(note) + ".");
         }
         out.println();
         out.println(
                 "%s with %s; %s."
                         .formatted(
-                                some(number(overview, "registry.services"), "service"),
-                                some(number(overview, "registry.instances"), "instance"),
-                                messages(overview)));
+                                pluralize(number(overview, "registry.services"), "service"),
+                                pluralize(number(overview, "registry.instances"), "instance"),
+                                messagingSummary(overview)));
         String open = openPorts(overview);
         if (!open.isEmpty()) {
             out.println(open);
@@ -109,59 +109,59 @@ public final class StatusCommand extends AdminCommand {
     }
 
     /// A node that has users tells them only.
-    static String messages(@Nullable Object overview) {
-        return Json.member(overview, "messaging") == null
+    static String messagingSummary(@Nullable Object overview) {
+        return CliJson.member(overview, "messaging") == null
                 ? "queues are shown to users, give --user or --token"
                 : "%s with %s, %s"
                         .formatted(
-                                some(number(overview, "messaging.queues"), "queue"),
-                                some(
+                                pluralize(number(overview, "messaging.queues"), "queue"),
+                                pluralize(
                                         number(overview, "messaging.ready")
                                                 + number(overview, "messaging.unacked"),
                                         "message"),
-                                some(number(overview, "messaging.connections"), "connection"));
+                                pluralize(number(overview, "messaging.connections"), "connection"));
     }
 
     /// The ports where nobody is asked who he is, in a sentence; empty if there are none.
     static String openPorts(@Nullable Object overview) {
-        if (!(Json.member(overview, "access") instanceof Map<?, ?> access)) {
+        if (!(CliJson.member(overview, "access") instanceof Map<?, ?> access)) {
             return "";
         }
         String ports =
                 access.entrySet().stream()
-                        .filter(port -> EVERYBODY.equals(port.getValue()))
-                        .map(port -> Table.text(port.getKey()))
+                        .filter(port -> OPEN_ACCESS.equals(port.getValue()))
+                        .map(port -> TextTable.text(port.getKey()))
                         .collect(Collectors.joining(", "));
         return ports.isEmpty()
                 ? ""
                 : "Open to "
-                        + EVERYBODY
+                        + OPEN_ACCESS
                         + ": "
                         + ports
                         + ". 'mainstay access close' closes a port, 'mainstay user add' all.";
     }
 
-    private static String some(long count, String what) {
-        return Quantity.count(count) + " " + what + (count == 1 ? "" : "s");
+    private static String pluralize(long count, String what) {
+        return QuantityFormatter.count(count) + " " + what + (count == 1 ? "" : "s");
     }
 
     private static long number(@Nullable Object overview, String path) {
-        return Json.at(overview, path) instanceof Number number ? number.longValue() : 0;
+        return CliJson.at(overview, path) instanceof Number number ? number.longValue() : 0;
     }
 
-    static Table table(@Nullable Object overview) {
-        Table table = new Table("what", "value");
-        rows(table, "", overview);
+    static TextTable table(@Nullable Object overview) {
+        TextTable table = new TextTable("what", "value");
+        addRows(table, "", overview);
         return table;
     }
 
-    private static void rows(Table to, String name, @Nullable Object value) {
+    private static void addRows(TextTable to, String name, @Nullable Object value) {
         if (value instanceof Map<?, ?> object && !object.isEmpty()) {
             object.forEach(
                     (inner, leaf) ->
-                            rows(to, name.isEmpty() ? "" + inner : name + "." + inner, leaf));
+                            addRows(to, name.isEmpty() ? "" + inner : name + "." + inner, leaf));
         } else if (name.equals("groups") && value instanceof List<?> groups) {
-            groups(to, groups);
+            addGroupRows(to, groups);
         } else if (value instanceof Long || value instanceof Integer) {
             number(to, name, ((Number) value).longValue());
         } else {
@@ -169,7 +169,7 @@ public final class StatusCommand extends AdminCommand {
         }
     }
 
-    private static void number(Table to, String name, long number) {
+    private static void number(TextTable to, String name, long number) {
         for (Unit unit : UNITS) {
             if (name.endsWith(unit.suffix())) {
                 String what = name.substring(0, name.length() - unit.suffix().length());
@@ -177,22 +177,22 @@ public final class StatusCommand extends AdminCommand {
                 return;
             }
         }
-        to.row(name, Quantity.count(number));
+        to.row(name, QuantityFormatter.count(number));
     }
 
     /// How many raft groups are well, and each that is not.
-    private static void groups(Table to, List<?> groups) {
+    private static void addGroupRows(TextTable to, List<?> groups) {
         long led = groups.stream().filter(group -> "LEADER".equals(role(group))).count();
         to.row("raft groups", groups.size() + ", led here: " + led);
         for (Object group : groups) {
             if (!"LEADER".equals(role(group)) && !"FOLLOWER".equals(role(group))) {
-                to.row("raft group " + Json.member(group, "name"), role(group));
+                to.row("raft group " + CliJson.member(group, "name"), role(group));
             }
         }
     }
 
     private static @Nullable Object role(Object group) {
-        return Json.member(group, "role");
+        return CliJson.member(group, "role");
     }
 
     /// @param suffix of a field's name that says its unit

@@ -26,15 +26,15 @@ public final class VersionCommand implements Runnable {
     @Override
     public void run() {
         if (spec != null) {
-            spec.commandLine().getOut().println(sentence());
+            spec.commandLine().getOut().println(versionLine());
             spec.commandLine().getOut().flush();
         }
     }
 
     /// What `mainstay --version` prints, too.
-    public static String sentence() {
+    public static String versionLine() {
         return "mainstay "
-                + BuildInfo.present()
+                + BuildInfo.current()
                 + ", Java "
                 + Runtime.version()
                 + ", "
@@ -45,6 +45,6 @@ public final class VersionCommand implements Runnable {
 
     /// The version alone, as `0.2.0`.
     public static String version() {
-        return BuildInfo.present().version();
+        return BuildInfo.current().version();
     }
 }

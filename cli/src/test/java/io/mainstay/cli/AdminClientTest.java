@@ -27,9 +27,9 @@ import java.util.stream.IntStream;
 class AdminClientTest {
 
     /// What the server writes to each request, one after the other.
-    private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
 
-    private final BlockingQueue<String> heads = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> requestHeads = new LinkedBlockingQueue<>();
     private final List<Socket> connections = new ArrayList<>();
     private ServerSocket server;
 
@@ -52,11 +52,11 @@ class AdminClientTest {
                 }
                 boolean open = true;
                 while (open) {
-                    String head = head(connection.getInputStream());
-                    heads.add(head);
-                    String answer = answers.take();
-                    connection.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
-                    open = !answer.contains("close");
+                    String head = readRequestHead(connection.getInputStream());
+                    requestHeads.add(head);
+                    String response = responses.take();
+                    connection.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
+                    open = !response.contains("close");
                 }
             } catch (IOException | InterruptedException ended) {
                 // The next connection.
@@ -65,7 +65,7 @@ class AdminClientTest {
     }
 
     /// Bodies are left where they are: no test needs them.
-    private static String head(InputStream in) throws IOException {
+    private static String readRequestHead(InputStream in) throws IOException {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
             int next = in.read();
@@ -86,15 +86,15 @@ class AdminClientTest {
     }
 
     @Test
-    void answersOfEachLengthAreRead() {
+    void fixedLengthChunkedAndCloseDelimitedResponsesAreRead() {
         AdminClient client = client();
-        answers.add("HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\n{\"a\":\"é\"}");
-        answers.add(
+        responses.add("HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\n{\"a\":\"é\"}");
+        responses.add(
                 "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
                         + "4;x=y\r\n{\"a\"\r\n3\r\n:2}\r\n0\r\nSum: 1\r\n\r\n");
-        answers.add("HTTP/1.1 204 No Content\r\n\r\n");
-        answers.add("HTTP/1.0 200 OK\r\nConnection: close\r\n\r\n{\"a\":3}");
-        answers.add("HTTP/1.1 200 OK\r\nContent-Length: 7\r\n\r\n{\"a\":4}");
+        responses.add("HTTP/1.1 204 No Content\r\n\r\n");
+        responses.add("HTTP/1.0 200 OK\r\nConnection: close\r\n\r\n{\"a\":3}");
+        responses.add("HTTP/1.1 200 OK\r\nContent-Length: 7\r\n\r\n{\"a\":4}");
 
         assertThat(client.get("/é?c=d")).isEqualTo(Map.of("a", "é"));
         assertThat(client.get("/2")).isEqualTo(Map.of("a", 2));
@@ -102,17 +102,17 @@ class AdminClientTest {
         assertThat(client.get("/4")).isEqualTo(Map.of("a", 3));
         assertThat(client.get("/5")).isEqualTo(Map.of("a", 4));
 
-        assertThat(heads.poll()).startsWith("GET /api/v1/%C3%A9?c=d HTTP/1.1\r\nHost: 127.0.0.1:");
+        assertThat(requestHeads.poll()).startsWith("GET /api/v1/%C3%A9?c=d HTTP/1.1\r\nHost: 127.0.0.1:");
         // One connection is enough until the server closes it.
         assertThat(connections).hasSize(2);
     }
 
     @Test
-    void anAnswerThatBreaksOffIsNone() {
-        answers.add("HTTP/1.1 200 OK\r\nContent-Length: 10\r\nConnection: close\r\n\r\n{\"a\":4}");
-        answers.add(
+    void truncatedOrNonHttpResponseFails() {
+        responses.add("HTTP/1.1 200 OK\r\nContent-Length: 10\r\nConnection: close\r\n\r\n{\"a\":4}");
+        responses.add(
                 "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\nConnection: close\r\n\r\n7\r\n{\"a\":4}\r\n");
-        answers.add("SSH-2.0-close\r\n\r\n");
+        responses.add("SSH-2.0-close\r\n\r\n");
 
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> client().get("/"))
@@ -127,8 +127,8 @@ class AdminClientTest {
 
     /// Larger than what the two sockets hold.
     @Test
-    void whoRefusesARequestNeedNotReadIt() {
-        answers.add(
+    void serverMayRejectARequestWithoutReadingIt() {
+        responses.add(
                 "HTTP/1.1 413 Too Large\r\nContent-Length: 23\r\nConnection: close\r\n\r\n{\"message\":\"too large\"}");
 
         assertThatThrownBy(() -> client().postBytes("/", new byte[64 << 20]))
@@ -136,7 +136,7 @@ class AdminClientTest {
     }
 
     @Test
-    void aServerThatDoesNotReadIsGivenUp() throws IOException {
+    void requestTimesOutIfTheServerDoesNotRead() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             AdminClient client =
                     new AdminClient(
@@ -150,7 +150,7 @@ class AdminClientTest {
     }
 
     @Test
-    void aTokenIsNoWayToWriteHeaders() {
+    void tokenCannotInjectHeaders() {
         AdminClient client =
                 new AdminClient(
                         URI.create("http://127.0.0.1:" + server.getLocalPort()),
@@ -161,14 +161,14 @@ class AdminClientTest {
     }
 
     @Test
-    void aLongAnswerIsReadAsItComes() throws IOException {
+    void largeResponseIsStreamed() throws IOException {
         String body = String.join("", IntStream.range(0, 50_000).mapToObj(i -> "" + i).toList());
-        answers.add("HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
+        responses.add("HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
 
-        try (InputStream answer = client().stream("/backup")) {
-            byte[] first = answer.readNBytes(10);
+        try (InputStream response = client().stream("/backup")) {
+            byte[] first = response.readNBytes(10);
             assertThat(first).asString(StandardCharsets.UTF_8).isEqualTo("0123456789");
-            byte[] rest = answer.readAllBytes();
+            byte[] rest = response.readAllBytes();
             assertThat(Arrays.copyOfRange(rest, rest.length - 5, rest.length))
                     .asString(StandardCharsets.UTF_8)
                     .isEqualTo("49999");

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 
-import io.mainstay.cli.registry.RegistryCommand;
-import io.mainstay.cli.user.UserCommand;
+import io.mainstay.cli.registry.RegistryCli;
+import io.mainstay.cli.user.UserCli;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,10 +31,10 @@ class ExitCodeTest {
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
-    private final List<String> asked = new ArrayList<>();
+    private final List<String> requests = new ArrayList<>();
     private HttpServer server;
     private int status = 200;
-    private String answer = "{}";
+    private String response = "{}";
 
     @BeforeEach
     void listen() throws IOException {
@@ -46,14 +46,14 @@ class ExitCodeTest {
                             new String(
                                     exchange.getRequestBody().readAllBytes(),
                                     StandardCharsets.UTF_8);
-                    asked.add(
+                    requests.add(
                             (exchange.getRequestMethod()
                                             + " "
                                             + exchange.getRequestURI()
                                             + " "
                                             + body)
                                     .strip());
-                    byte[] bytes = answer.getBytes(StandardCharsets.UTF_8);
+                    byte[] bytes = response.getBytes(StandardCharsets.UTF_8);
                     exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
                     exchange.getResponseBody().write(bytes);
                     exchange.close();
@@ -71,16 +71,16 @@ class ExitCodeTest {
 
     private int run(String... arguments) {
         CommandLine line =
-                Cli.prepare(
+                CliErrorHandlers.install(
                         new CommandLine(new Root())
                                 .addSubcommand(new StatusCommand())
-                                .addSubcommand(new RegistryCommand())
-                                .addSubcommand(new UserCommand()));
+                                .addSubcommand(new RegistryCli())
+                                .addSubcommand(new UserCli()));
         line.setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
         return line.execute(arguments);
     }
 
-    private int runHere(String command) {
+    private int runAgainstServer(String command) {
         return run((command + " --server " + address()).split(" "));
     }
 
@@ -93,18 +93,18 @@ class ExitCodeTest {
         "200, 0", "204, 0", "400, 2", "401, 4", "403, 4", "404, 5", "408, 7", "409, 6", "412, 6",
         "422, 2", "500, 1", "503, 1", "504, 7"
     })
-    void theStatusDecidesTheExitCode(int httpStatus, int exitCode) {
+    void httpStatusDeterminesTheExitCode(int httpStatus, int exitCode) {
         status = httpStatus;
-        answer = httpStatus == 204 ? "" : "{\"message\":\"because of the moon\"}";
+        response = httpStatus == 204 ? "" : "{\"message\":\"because of the moon\"}";
 
-        assertThat(runHere("registry services")).isEqualTo(exitCode);
+        assertThat(runAgainstServer("registry services")).isEqualTo(exitCode);
         if (exitCode != 0) {
             assertThat(err.toString()).contains("because of the moon");
         }
     }
 
     @Test
-    void nobodyListeningIsThree() throws IOException {
+    void connectionFailureExitsWithThree() throws IOException {
         int free;
         try (ServerSocket socket = new ServerSocket(0)) {
             free = socket.getLocalPort();
@@ -115,7 +115,7 @@ class ExitCodeTest {
     }
 
     @Test
-    void anAnswerThatNeverComesIsSeven() throws IOException {
+    void responseTimeoutExitsWithSeven() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "http://127.0.0.1:" + silent.getLocalPort();
             assertThat(run("status", "--server", address, "--timeout", "1"))
@@ -148,10 +148,10 @@ class ExitCodeTest {
         "user token remove ann ci",
         "status --ca no-such-file.pem"
     })
-    void aWrongCommandLineIsTwoAndAsksNobody(String command) {
+    void invalidCommandLineExitsWithTwoAndSendsNoRequest(String command) {
         assertThat(run(command.split(" "))).isEqualTo(ExitCode.USAGE);
         assertThat(err.toString()).startsWith("mainstay: ");
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     @ParameterizedTest
@@ -181,27 +181,27 @@ class ExitCodeTest {
                     user token add ann ci --replace      | PUT /api/v1/users/ann/tokens/ci
                     user token remove ann ci --yes       | DELETE /api/v1/users/ann/tokens/ci
                     """)
-    void commandsAskWhatTheAdminApiOffers(String command, String request) {
-        assertThat(runHere(command)).as(err.toString()).isZero();
+    void commandsSendTheExpectedRequests(String command, String request) {
+        assertThat(runAgainstServer(command)).as(err.toString()).isZero();
         // Who adds a user is told first whom that turns away.
-        asked.removeIf(call -> call.equals("GET /api/v1/access"));
-        assertThat(asked).containsExactly(request);
+        requests.removeIf(call -> call.equals("GET /api/v1/access"));
+        assertThat(requests).containsExactly(request);
     }
 
     @Test
-    void aRoleIsChangedOnlyOfAUserWhoIsThere() {
-        assertThat(runHere("user role ann operator")).isZero();
-        assertThat(asked)
+    void roleChangeChecksThatTheUserExists() {
+        assertThat(runAgainstServer("user role ann operator")).isZero();
+        assertThat(requests)
                 .containsExactly(
                         "GET /api/v1/users/ann", "PUT /api/v1/users/ann {\"role\":\"OPERATOR\"}");
     }
 
     @Test
-    void namespacesAreChangedOnlyOfAUserWhoIsThere() {
-        assertThat(runHere("user namespaces ann team-a team-b")).isZero();
+    void namespaceChangeChecksThatTheUserExists() {
+        assertThat(runAgainstServer("user namespaces ann team-a team-b")).isZero();
         assertThat(out).hasToString("ann is bound to team-a, team-b now\n");
-        assertThat(runHere("user namespaces ann --all")).isZero();
-        assertThat(asked)
+        assertThat(runAgainstServer("user namespaces ann --all")).isZero();
+        assertThat(requests)
                 .containsExactly(
                         "GET /api/v1/users/ann",
                         "PUT /api/v1/users/ann {\"namespaces\":[\"team-a\",\"team-b\"]}",
@@ -210,27 +210,27 @@ class ExitCodeTest {
     }
 
     @Test
-    void aSecretThatTheNodeChoseIsPrintedOnce() {
-        answer =
+    void generatedSecretIsPrintedOnce() {
+        response =
                 "{\"name\":\"root\",\"role\":\"ADMIN\",\"first\":true,\"closed\":[\"http\"],\"password\":\"s3cret\",\"revision\":7}";
-        assertThat(runHere("user add root")).isZero();
+        assertThat(runAgainstServer("user add root")).isZero();
         assertThat(out.toString())
                 .startsWith("added root as ADMIN\nPassword, shown this once: s3cret\n")
                 .contains("From now on the node wants credentials");
         out.getBuffer().setLength(0);
-        answer = "{\"user\":\"root\",\"label\":\"ci\",\"token\":\"t0ken\",\"revision\":8}";
-        assertThat(runHere("user token add root ci")).isZero();
+        response = "{\"user\":\"root\",\"label\":\"ci\",\"token\":\"t0ken\",\"revision\":8}";
+        assertThat(runAgainstServer("user token add root ci")).isZero();
         assertThat(out).hasToString("made the token ci of root\nToken, shown this once: t0ken\n");
         out.getBuffer().setLength(0);
-        assertThat(runHere("user token add root ci -o json")).isZero();
-        assertThat(out).hasToString(answer + "\n");
+        assertThat(runAgainstServer("user token add root ci -o json")).isZero();
+        assertThat(out).hasToString(response + "\n");
     }
 
     @Test
-    void usersAreATable() {
-        answer =
+    void usersArePrintedAsATable() {
+        response =
                 "{\"items\":[{\"name\":\"ann\",\"role\":\"VIEWER\",\"namespaces\":[\"a\",\"b\"],\"tokens\":[\"ci\",\"cd\"],\"createdMs\":0,\"changedMs\":61000}]}";
-        assertThat(runHere("user list")).isZero();
+        assertThat(runAgainstServer("user list")).isZero();
         assertThat(out)
                 .hasToString(
                         """
@@ -240,10 +240,10 @@ class ExitCodeTest {
     }
 
     @Test
-    void aListIsATableOrJson() {
-        answer = "{\"items\":[{\"service\":\"ORDER\",\"instances\":2,\"up\":1,\"revision\":42}]}";
+    void listIsPrintedAsTableOrJson() {
+        response = "{\"items\":[{\"service\":\"ORDER\",\"instances\":2,\"up\":1,\"revision\":42}]}";
 
-        assertThat(runHere("registry services")).isZero();
+        assertThat(runAgainstServer("registry services")).isZero();
         assertThat(out)
                 .hasToString(
                         """
@@ -251,45 +251,45 @@ class ExitCodeTest {
                         ORDER    2          1   42
                         """);
         out.getBuffer().setLength(0);
-        assertThat(runHere("registry services -o json")).isZero();
-        assertThat(out).hasToString(answer + "\n");
+        assertThat(runAgainstServer("registry services -o json")).isZero();
+        assertThat(out).hasToString(response + "\n");
         out.getBuffer().setLength(0);
-        assertThat(runHere("registry services --quiet")).isZero();
+        assertThat(runAgainstServer("registry services --quiet")).isZero();
         assertThat(out.toString()).isEmpty();
     }
 
     @Test
-    void whatStrangersWroteCannotSteerTheTerminal() {
-        answer = "{\"items\":[{\"service\":\"\\u001b[2J\\u202eEVIL\\n\"}]}";
+    void untrustedValuesCannotControlTheTerminal() {
+        response = "{\"items\":[{\"service\":\"\\u001b[2J\\u202eEVIL\\n\"}]}";
 
-        runHere("registry services");
+        runAgainstServer("registry services");
 
         assertThat(out.toString()).contains("?[2J?EVIL\\n").doesNotContain("\u001b", "\u202e");
     }
 
     @Test
-    void anAnswerThatIsNoJsonIsOne() {
-        answer = "<html>";
+    void nonJsonResponseExitsWithOne() {
+        response = "<html>";
 
-        assertThat(runHere("status")).isEqualTo(ExitCode.FAILED);
+        assertThat(runAgainstServer("status")).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("is not JSON");
     }
 
     @Test
-    void watchEndsAfterItsCount() {
-        answer =
+    void watchExitsAfterCountEvents() {
+        response =
                 "event: change\ndata: {\"a\":1}\n\n: beat\n\ndata: {\"a\":2}\n\ndata: {\"a\":3}\n\n";
 
-        assertThat(runHere("registry watch -o json --count 2")).isZero();
+        assertThat(runAgainstServer("registry watch -o json --count 2")).isZero();
         assertThat(out).hasToString("{\"a\":1}\n{\"a\":2}\n");
     }
 
     @Test
-    void watchSaysWhatChangedOnOneLine() {
-        answer =
+    void watchPrintsEachChangeOnOneLine() {
+        response =
                 "data: {\"kind\":\"ADDED\",\"atMs\":1767225600000,\"instance\":{\"service\":\"ORDER\",\"instanceId\":\"o-1\",\"status\":\"UP\",\"host\":\"h\",\"port\":80}}\n\n";
 
-        assertThat(runHere("registry watch --count 1")).isZero();
+        assertThat(runAgainstServer("registry watch --count 1")).isZero();
         // In whatever zone the test runs.
         assertThat(out.toString())
                 .matches(

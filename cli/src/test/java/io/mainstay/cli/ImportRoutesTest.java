@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 
-import io.mainstay.cli.gateway.RouteCommand;
+import io.mainstay.cli.gateway.RouteCli;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +28,7 @@ class ImportRoutesTest {
     @TempDir Path directory;
 
     @Test
-    void theFileOfAnActiveProfileStopsTheImport() throws IOException {
+    void importFailsIfAnActiveProfileHasItsOwnFile() throws IOException {
         Path file = Files.writeString(directory.resolve("application.yml"), "a: b");
         Files.writeString(directory.resolve("application-live.properties"), "a=c");
         List<String> queries = new CopyOnWriteArrayList<>();
@@ -50,7 +50,7 @@ class ImportRoutesTest {
         try {
             StringWriter err = new StringWriter();
             int exit =
-                    Cli.prepare(new CommandLine(new RouteCommand()))
+                    CliErrorHandlers.install(new CommandLine(new RouteCli()))
                             .setErr(new PrintWriter(err, true))
                             .execute(
                                     "import",

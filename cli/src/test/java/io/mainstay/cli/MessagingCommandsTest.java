@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mainstay.cli.messaging.MessagingCommands;
-import io.mainstay.cli.user.UserCommand;
+import io.mainstay.cli.user.UserCli;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,12 +40,12 @@ class MessagingCommandsTest {
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
-    private final List<String> asked = new ArrayList<>();
+    private final List<String> requests = new ArrayList<>();
     private HttpServer server;
-    private String answer = "{}";
+    private String defaultResponse = "{}";
 
     /// Taken before `answer`, one for each call.
-    private final Queue<String> answers = new ArrayDeque<>();
+    private final Queue<String> responses = new ArrayDeque<>();
 
     @BeforeEach
     void listen() throws IOException {
@@ -54,15 +54,15 @@ class MessagingCommandsTest {
                 "/",
                 exchange -> {
                     byte[] body = exchange.getRequestBody().readAllBytes();
-                    asked.add(
+                    requests.add(
                             (exchange.getRequestMethod()
                                             + " "
                                             + exchange.getRequestURI()
                                             + " "
                                             + new String(body, StandardCharsets.UTF_8))
                                     .strip());
-                    String next = answers.poll();
-                    byte[] bytes = (next == null ? answer : next).getBytes(StandardCharsets.UTF_8);
+                    String next = responses.poll();
+                    byte[] bytes = (next == null ? defaultResponse : next).getBytes(StandardCharsets.UTF_8);
                     exchange.sendResponseHeaders(200, bytes.length);
                     exchange.getResponseBody().write(bytes);
                     exchange.close();
@@ -77,9 +77,9 @@ class MessagingCommandsTest {
 
     private int run(String line) {
         CommandLine program =
-                Cli.prepare(
+                CliErrorHandlers.install(
                                 MessagingCommands.addTo(new CommandLine(new Program()))
-                                        .addSubcommand(new UserCommand()))
+                                        .addSubcommand(new UserCli()))
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(err, true));
         List<String> words = new ArrayList<>(List.of(line.split(" ")));
@@ -123,21 +123,21 @@ class MessagingCommandsTest {
                 "consume q|DELETE queues/q/messages?vhost=%2F&count=1",
                 "publish k hi --header n=1 --ttl 5|POST publish?vhost=%2F {\"exchange\":\"\",\"routingKey\":\"k\",\"payload\":\"hi\",\"persistent\":true,\"headers\":{\"n\":1},\"ttlMs\":5}",
             })
-    void eachCommandIsOneCall(String line, String expected) {
+    void eachCommandSendsOneRequest(String line, String expected) {
         assertThat(run(line)).isZero();
         String call = expected.replaceFirst(" ", " /api/v1/messaging/");
-        assertThat(asked).containsExactly(call);
+        assertThat(requests).containsExactly(call);
     }
 
     @Test
-    void aQueueIsShownWithItsConsumersAndWhereTheyAreInAStream() {
-        answers.add("{\"name\":\"a/b\",\"endOffset\":12}");
-        answers.add(
+    void queueIsShownWithConsumersAndTheirStreamOffsets() {
+        responses.add("{\"name\":\"a/b\",\"endOffset\":12}");
+        responses.add(
                 """
                 {"items":[{"tag":"t1","connectionName":"c","channel":1,"prefetch":9,"nextOffset":7,"lag":5},
                  {"tag":"t2","connectionName":"c","channel":2,"prefetch":0}]}""");
         assertThat(run("queue show a/b --vhost v")).isZero();
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly(
                         "GET /api/v1/messaging/queues/a%2Fb?vhost=v",
                         "GET /api/v1/messaging/consumers?vhost=v&queue=a%2Fb");
@@ -151,8 +151,8 @@ class MessagingCommandsTest {
     }
 
     @Test
-    void listsAreTables() {
-        answer =
+    void listsArePrintedAsTables() {
+        defaultResponse =
                 "{\"items\":[{\"name\":\"orders\",\"type\":\"quorum\",\"state\":\"down\",\"ready\":3}]}";
         assertThat(run("queue list")).isZero();
         assertThat(out.toString())
@@ -161,28 +161,28 @@ class MessagingCommandsTest {
     }
 
     @Test
-    void aMessageThatReachesNoQueueSaysSoByTheExitCode() {
-        answer = "{\"queues\":0}";
+    void unroutableMessageSetsTheExitCode() {
+        defaultResponse = "{\"queues\":0}";
         assertThat(run("publish k hi")).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(out.toString()).contains("no queue took it").contains("'k'");
     }
 
     @Test
-    void manyMessagesComeFromFilesAndLines(@TempDir Path directory) throws IOException {
-        answer = "{\"published\":2,\"unrouted\":0,\"refused\":0,\"unknown\":0}";
+    void messagesArePublishedFromFilesAndLines(@TempDir Path directory) throws IOException {
+        defaultResponse = "{\"published\":2,\"unrouted\":0,\"refused\":0,\"unknown\":0}";
         Path text = Files.writeString(directory.resolve("a.txt"), "one\ntwo");
         Path bytes = Files.write(directory.resolve("b.bin"), new byte[] {(byte) 0xff, 0});
         String common = "\"persistent\":true}";
         String head = "{\"exchange\":\"\",\"routingKey\":\"q\",";
         assertThat(run("publish q --file " + text + " --file " + bytes)).isZero();
-        assertThat(asked.removeFirst())
+        assertThat(requests.removeFirst())
                 .startsWith("POST /api/v1/messaging/publish/batch?vhost=%2F ")
                 .contains(head + "\"payload\":\"one\\ntwo\"," + common)
                 .contains("\"payload\":\"/wA=\"")
                 .contains("\"encoding\":\"base64\"");
         assertThat(out.toString()).contains("published 2 messages");
         assertThat(run("publish q --lines --file " + text)).isZero();
-        assertThat(asked.removeFirst())
+        assertThat(requests.removeFirst())
                 .contains(
                         head
                                 + "\"payload\":\"one\","
@@ -199,13 +199,13 @@ class MessagingCommandsTest {
                         {"items":[{"position":1,"exchange":"e","routingKey":"old","payload":"p","encoding":"text","headers":{"n":1},"truncated":false}]}
                         """);
         assertThat(run("publish q --messages --header m=2 --file " + seen)).isZero();
-        assertThat(asked.removeFirst())
+        assertThat(requests.removeFirst())
                 .contains(
                         head
                                 + "\"payload\":\"p\",\"encoding\":\"text\",\"headers\":{\"n\":1,\"m\":2}")
                 .doesNotContain("position", "old");
 
-        answer = "{\"published\":0,\"unrouted\":1,\"refused\":1,\"unknown\":0}";
+        defaultResponse = "{\"published\":0,\"unrouted\":1,\"refused\":1,\"unknown\":0}";
         assertThat(run("publish q --lines --file " + text)).isEqualTo(ExitCode.FAILED);
         assertThat(out.toString()).contains("1 message refused by a full queue");
         assertThat(run("publish q body --lines")).isEqualTo(ExitCode.USAGE);
@@ -213,8 +213,8 @@ class MessagingCommandsTest {
     }
 
     @Test
-    void aListIsAsLongAsOneWants() {
-        answer = "{\"items\":[{\"name\":\"a\"},{\"name\":\"b\"},{\"name\":\"c\"}]}";
+    void limitTruncatesAList() {
+        defaultResponse = "{\"items\":[{\"name\":\"a\"},{\"name\":\"b\"},{\"name\":\"c\"}]}";
         assertThat(run("queue list --limit 2")).isZero();
         assertThat(out.toString()).contains("a  ", "b  ").doesNotContain("c  ");
         out.getBuffer().setLength(0);
@@ -224,9 +224,9 @@ class MessagingCommandsTest {
     }
 
     @Test
-    void namesComeWholeInAPipe() {
+    void pipedOutputDoesNotAbbreviateNames() {
         String name = "q".repeat(254);
-        answer = "{\"items\":[{\"name\":\"" + name + "a\"},{\"name\":\"" + name + "b\"}]}";
+        defaultResponse = "{\"items\":[{\"name\":\"" + name + "a\"},{\"name\":\"" + name + "b\"}]}";
         assertThat(run("queue list")).isZero();
         assertThat(out.toString()).contains(name + "a ", name + "b ");
     }
@@ -245,21 +245,21 @@ class MessagingCommandsTest {
                 "mainstay queue |``|``",
             })
     void namesAreCompletedAndQuoted(String line, String path, String names) {
-        answer =
+        defaultResponse =
                 "{\"items\":[{\"name\":\"orders\"},{\"name\":\"or$(rm)\"},{\"name\":\"a b\"},{\"name\":\"or\\n\"}]}";
         String here = "--server http://127.0.0.1:" + server.getAddress().getPort();
-        CommandLine program = Cli.prepare(MessagingCommands.addTo(new CommandLine(new Program())));
-        assertThat(String.join(",", NamesCommand.names(program, line.replace("HERE", here))))
+        CommandLine program = CliErrorHandlers.install(MessagingCommands.addTo(new CommandLine(new Program())));
+        assertThat(String.join(",", CompleteNamesCommand.complete(program, line.replace("HERE", here))))
                 .isEqualTo(names);
-        assertThat(asked).isEqualTo(path.isEmpty() ? List.of() : List.of("GET " + path));
+        assertThat(requests).isEqualTo(path.isEmpty() ? List.of() : List.of("GET " + path));
     }
 
     @Test
-    void aMoveGoesOnUntilWhatWasThereIsMoved() {
-        answers.add("{\"moved\":10000,\"ready\":10005,\"stopped\":\"\"}");
-        answers.add("{\"moved\":5,\"ready\":900,\"stopped\":\"\"}");
+    void moveContinuesUntilTheInitiallyReadyMessagesAreMoved() {
+        responses.add("{\"moved\":10000,\"ready\":10005,\"stopped\":\"\"}");
+        responses.add("{\"moved\":5,\"ready\":900,\"stopped\":\"\"}");
         assertThat(run("queue move dead orders")).isZero();
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly(
                         "POST /api/v1/messaging/queues/dead/move?vhost=%2F {\"target\":\"orders\",\"limit\":10000}",
                         "POST /api/v1/messaging/queues/dead/move?vhost=%2F {\"target\":\"orders\",\"limit\":5}");
@@ -267,16 +267,16 @@ class MessagingCommandsTest {
     }
 
     @Test
-    void aMoveThatTheTargetEndsSaysSo() {
-        answer = "{\"moved\":2,\"ready\":3,\"stopped\":\"the target is full\"}";
+    void moveStoppedByTheTargetIsReported() {
+        defaultResponse = "{\"moved\":2,\"ready\":3,\"stopped\":\"the target is full\"}";
         assertThat(run("queue move dead orders --limit 3")).isEqualTo(ExitCode.CONFLICT);
         assertThat(out.toString()).contains("moved 2 messages").contains("the target is full");
         assertThat(run("queue move dead orders --limit 0")).isEqualTo(ExitCode.USAGE);
     }
 
     @Test
-    void whatHasNoCallOfItsOwnIsFoundInItsList() {
-        answer =
+    void resourceWithoutItsOwnEndpointIsFoundInTheList() {
+        defaultResponse =
                 "{\"items\":[{\"name\":\"a\",\"user\":\"ann\",\"operator\":false,\"read\":\".*\"},{\"name\":\"b\"}]}";
         assertThat(run("vhost show a")).isZero();
         assertThat(run("policy show a")).isZero();
@@ -287,53 +287,53 @@ class MessagingCommandsTest {
     }
 
     @Test
-    void aTailHasAQueueOfItsOwnWithTheExchangesKeys() {
-        answers.add(
+    void tailBindsATemporaryQueueToTheExchange() {
+        responses.add(
                 "{\"type\":\"x-delayed-message\",\"arguments\":{\"x-delayed-type\":\"topic\"}}");
-        answers.add("{}");
-        answers.add("{}");
-        answers.add("{\"items\":[]}");
-        answers.add(
+        responses.add("{}");
+        responses.add("{}");
+        responses.add("{\"items\":[]}");
+        responses.add(
                 "{\"items\":[{\"exchange\":\"events\",\"routingKey\":\"a.b\",\"payload\":\"one\\u001b[2J\"}]}");
         assertThat(run("tail events --count 1")).isZero();
         assertThat(out.toString())
                 .containsPattern(
                         "^\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d events a.b one\\?\\[2J");
-        assertThat(asked.get(1))
+        assertThat(requests.get(1))
                 .matches(
                         "PUT /api/v1/messaging/queues/mainstay.tail.[0-9a-f]{16}.vhost=%2F .*\"x-expires\":60000.*");
-        assertThat(asked.get(2)).contains("\"source\":\"events\",\"routingKey\":\"#\"");
-        assertThat(asked.get(3)).startsWith("DELETE").contains("/messages?vhost=%2F&count=1");
-        assertThat(asked.getLast()).matches("DELETE /api/v1/messaging/queues/mainstay.tail[^/]*");
+        assertThat(requests.get(2)).contains("\"source\":\"events\",\"routingKey\":\"#\"");
+        assertThat(requests.get(3)).startsWith("DELETE").contains("/messages?vhost=%2F&count=1");
+        assertThat(requests.getLast()).matches("DELETE /api/v1/messaging/queues/mainstay.tail[^/]*");
     }
 
     @Test
-    void aTailTakesNothingAwayFromOthers() {
-        answer = "{\"type\":\"x-consistent-hash\"}";
+    void tailNeverTakesMessagesFromOtherQueues() {
+        defaultResponse = "{\"type\":\"x-consistent-hash\"}";
         assertThat(run("tail parts")).isEqualTo(ExitCode.CONFLICT);
-        assertThat(asked).containsExactly("GET /api/v1/messaging/exchanges/parts?vhost=%2F");
-        answer = "{\"items\":[]}";
+        assertThat(requests).containsExactly("GET /api/v1/messaging/exchanges/parts?vhost=%2F");
+        defaultResponse = "{\"items\":[]}";
         assertThat(run("tail --queue alone")).isEqualTo(ExitCode.NOT_FOUND);
         assertThat(run("tail")).isEqualTo(ExitCode.USAGE);
     }
 
     @Test
-    void whatDeletesAsksFirst() {
+    void deleteRequiresConfirmation() {
         assertThat(run("queue delete q")).isEqualTo(ExitCode.USAGE);
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     @Test
     void definitionsAreReadFromAFileAndPrinted(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("d.json"), "{\"queues\": []}");
-        answer = "{\"items\":3,\"leftOut\":[\"a limit\"],\"refused\":[\"queue q\"]}";
+        defaultResponse = "{\"items\":3,\"leftOut\":[\"a limit\"],\"refused\":[\"queue q\"]}";
         assertThat(run("definitions import " + file)).isEqualTo(ExitCode.CONFLICT);
-        assertThat(asked).containsExactly("POST /api/v1/messaging/definitions {\"queues\":[]}");
+        assertThat(requests).containsExactly("POST /api/v1/messaging/definitions {\"queues\":[]}");
         assertThat(out.toString()).containsPattern("taken in\\s+2").contains("a limit", "queue q");
-        answer = "{\"items\":1,\"leftOut\":[],\"refused\":[],\"closed\":[\"messaging\",\"kafka\"]}";
+        defaultResponse = "{\"items\":1,\"leftOut\":[],\"refused\":[],\"closed\":[\"messaging\",\"kafka\"]}";
         assertThat(run("definitions import " + file)).isZero();
         assertThat(err.toString()).contains("who alone may use messaging, kafka:");
-        answer = "{\"users\":[]}";
+        defaultResponse = "{\"users\":[]}";
         assertThat(run("definitions export")).isZero();
         assertThat(out.toString()).endsWith("{\"users\":[]}" + System.lineSeparator());
         assertThat(run("definitions import " + directory.resolve("none")))
@@ -342,18 +342,18 @@ class MessagingCommandsTest {
 
     /// As Windows and its shells save it, and as a pipe brings it.
     @Test
-    void definitionsComeInEveryEncodingOfJson(@TempDir Path directory) throws IOException {
-        answer = "{\"items\":1,\"leftOut\":[],\"refused\":[]}";
+    void definitionsAreReadInEveryJsonEncoding(@TempDir Path directory) throws IOException {
+        defaultResponse = "{\"items\":1,\"leftOut\":[],\"refused\":[]}";
         String text = "{\"vhosts\": [{\"name\": \"büro\"}]}";
         String sent = "POST /api/v1/messaging/definitions {\"vhosts\":[{\"name\":\"büro\"}]}";
         for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32BE")) {
             for (String mark : List.of("", "\uFEFF")) {
-                asked.clear();
+                requests.clear();
                 byte[] bytes = (mark + text).getBytes(Charset.forName(charset));
                 Path file = Files.write(directory.resolve("d.json"), bytes);
                 assertThat(run("definitions import " + file)).as(charset).isZero();
-                assertThat(asked).containsExactly(sent);
-                assertThat(JsonFile.read(Path.of("-"), new ByteArrayInputStream(bytes), ""))
+                assertThat(requests).containsExactly(sent);
+                assertThat(JsonFileReader.read(Path.of("-"), new ByteArrayInputStream(bytes), ""))
                         .hasToString("{vhosts=[{name=büro}]}");
             }
         }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public final class Packager {
 
     /// Of the image's user; nobody else has it on a usual machine.
-    static final int USER = 10_001;
+    static final int IMAGE_UID = 10_001;
 
     /// Those that are open without a certificate, as in the Dockerfile and the chart.
     static final List<String> PORTS =
@@ -30,19 +30,19 @@ public final class Packager {
     private final Path to;
     private final String version;
     private final String debianVersion;
-    private final PrintStream says;
+    private final PrintStream log;
 
     /// @param checkout whose server is built
     /// @param to gets the packages
     /// @param version of the project
     /// @param debianVersion the same, or an earlier one by dpkg's order for what is between two releases
     public Packager(
-            Path checkout, Path to, String version, String debianVersion, PrintStream says) {
+            Path checkout, Path to, String version, String debianVersion, PrintStream log) {
         this.checkout = checkout.toAbsolutePath().normalize();
         this.to = to.toAbsolutePath().normalize();
         this.version = version;
         this.debianVersion = debianVersion;
-        this.says = says;
+        this.log = log;
     }
 
     /// `Packager CHECKOUT TO VERSION DEBIAN-VERSION`
@@ -54,16 +54,16 @@ public final class Packager {
                         arguments[2],
                         arguments[3],
                         System.out)
-                .all();
+                .buildAll();
     }
 
     /// Everything; what this machine cannot make is told and left out.
-    public void all() throws IOException {
+    public void buildAll() throws IOException {
         Files.createDirectories(to);
         Path work = Files.createTempDirectory(to, "work");
         try {
             Path program = work.resolve("program");
-            ProgramFolder.make(
+            InstallDirectoryBuilder.build(
                     checkout.resolve("packaging/src/main/program"),
                     checkout.resolve("server/target/mainstay-server-" + version + ".jar"),
                     Path.of(System.getProperty("java.home")),
@@ -79,33 +79,33 @@ public final class Packager {
             for (String name : List.of("docs", "ops")) {
                 copy(checkout.resolve(name), program.resolve(name));
             }
-            archive(program);
-            debian(program);
-            image(program, work.resolve("image"));
-            kubernetes();
+            buildArchive(program);
+            buildDebianPackage(program);
+            buildImage(program, work.resolve("image"));
+            buildKubernetesFiles();
         } finally {
-            remove(work);
+            deleteRecursively(work);
         }
     }
 
-    private static void copy(Path folder, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void copy(Path directory, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(folder.relativize(file).toString()));
+                Files.copy(file, to.resolve(directory.relativize(file).toString()));
             }
         }
     }
 
-    private void archive(Path program) throws IOException {
+    private void buildArchive(Path program) throws IOException {
         String name = "mainstay-" + version;
-        Path file = to.resolve("%s-%s-%s.tar.gz".formatted(name, system(), architecture()));
-        Tar.gzip(new FileTree().all(name, program), file);
-        made(file);
+        Path file = to.resolve("%s-%s-%s.tar.gz".formatted(name, operatingSystem(), architecture()));
+        TarWriter.gzip(new PackageFileTree().addTree(name, program), file);
+        reportArtifact(file);
     }
 
-    private void debian(Path program) throws IOException {
-        if (!system().equals("linux")) {
-            says.println("no Debian package: the runtime is one for " + system());
+    private void buildDebianPackage(Path program) throws IOException {
+        if (!operatingSystem().equals("linux")) {
+            log.println("no Debian package: the runtime is one for " + operatingSystem());
             return;
         }
         Path file = to.resolve("mainstay_%s_%s.deb".formatted(debianVersion, architecture()));
@@ -115,90 +115,90 @@ public final class Packager {
                         program.resolve(ThirdPartyNotices.FILE),
                         checkout.resolve("CHANGELOG.md"),
                         checkout.resolve("docs/install.md"));
-        new DebianPackage(
+        new DebianPackageWriter(
                         checkout.resolve("packaging/src/main/debian"),
                         debianVersion,
                         architecture())
                 .write(program, docs, file);
-        made(file);
+        reportArtifact(file);
     }
 
-    private void image(Path program, Path folder) throws IOException {
-        if (!SystemFiles.present()) {
-            says.println(
+    private void buildImage(Path program, Path directory) throws IOException {
+        if (!ImageBaseLayer.isAvailable()) {
+            log.println(
                     "no image: it takes libc and dash of a Debian or Ubuntu; the Dockerfile makes one from the archive");
             return;
         }
-        ContainerImage image = new ContainerImage(folder);
-        image.layer(SystemFiles.of(program.resolve("runtime"), USER));
-        image.layer(new FileTree().all("opt/mainstay/runtime", program.resolve("runtime")));
-        image.layer(
-                new FileTree()
-                        .all("opt/mainstay/bin", program.resolve("bin"))
-                        .all("opt/mainstay/lib", program.resolve("lib"))
+        OciImageWriter image = new OciImageWriter(directory);
+        image.addLayer(ImageBaseLayer.of(program.resolve("runtime"), IMAGE_UID));
+        image.addLayer(new PackageFileTree().addTree("opt/mainstay/runtime", program.resolve("runtime")));
+        image.addLayer(
+                new PackageFileTree()
+                        .addTree("opt/mainstay/bin", program.resolve("bin"))
+                        .addTree("opt/mainstay/lib", program.resolve("lib"))
                         .file(
                                 "opt/mainstay/" + ThirdPartyNotices.FILE,
-                                FileTree.PLAIN,
+                                PackageFileTree.REGULAR,
                                 program.resolve(ThirdPartyNotices.FILE))
-                        .file("opt/mainstay/LICENSE", FileTree.PLAIN, program.resolve("LICENSE")));
-        image.finish(version, architecture(), run());
+                        .file("opt/mainstay/LICENSE", PackageFileTree.REGULAR, program.resolve("LICENSE")));
+        image.finish(version, architecture(), imageConfig());
         Path file = to.resolve("mainstay-%s-%s.oci.tar".formatted(version, architecture()));
         try (var out = Files.newOutputStream(file)) {
-            FileTree layout = new FileTree();
-            try (Stream<Path> files = Files.walk(folder)) {
+            PackageFileTree layout = new PackageFileTree();
+            try (Stream<Path> files = Files.walk(directory)) {
                 files.filter(Files::isRegularFile)
                         .forEach(
                                 each ->
                                         layout.file(
-                                                folder.relativize(each).toString(),
-                                                FileTree.PLAIN,
+                                                directory.relativize(each).toString(),
+                                                PackageFileTree.REGULAR,
                                                 each));
             }
-            Tar.write(layout, "", out);
+            TarWriter.write(layout, "", out);
         }
-        made(file);
+        reportArtifact(file);
     }
 
     /// What the image starts.
-    private static Map<String, Object> run() {
+    private static Map<String, Object> imageConfig() {
         Map<String, Object> ports = new LinkedHashMap<>();
         PORTS.forEach(port -> ports.put(port + "/tcp", Map.of()));
-        Map<String, Object> run = new LinkedHashMap<>();
-        run.put("User", USER + ":" + USER);
-        run.put(
+        Map<String, Object> config = new LinkedHashMap<>();
+        config.put("User", IMAGE_UID + ":" + IMAGE_UID);
+        config.put(
                 "Env",
                 List.of(
                         "PATH=/opt/mainstay/bin:/bin",
                         "LC_ALL=C.UTF-8",
                         "MAINSTAY_DATA_DIR=/data",
                         "MAINSTAY_BIND=0.0.0.0"));
-        run.put("Entrypoint", List.of("/opt/mainstay/bin/mainstay-container"));
-        run.put("Cmd", List.of("start"));
-        run.put("WorkingDir", "/data");
-        run.put("ExposedPorts", ports);
-        run.put("Volumes", Map.of("/data", Map.of()));
-        run.put("StopSignal", "SIGTERM");
-        return run;
+        config.put("Entrypoint", List.of("/opt/mainstay/bin/mainstay-container"));
+        config.put("Cmd", List.of("start"));
+        config.put("WorkingDir", "/data");
+        config.put("ExposedPorts", ports);
+        config.put("Volumes", Map.of("/data", Map.of()));
+        config.put("StopSignal", "SIGTERM");
+        return config;
     }
 
-    private void kubernetes() throws IOException {
+    private void buildKubernetesFiles() throws IOException {
         Path chart = to.resolve("mainstay-chart-" + version + ".tgz");
-        Tar.gzip(
-                new FileTree().all("mainstay", checkout.resolve("packaging/helm/mainstay")), chart);
-        made(chart);
+        TarWriter.gzip(
+                new PackageFileTree().addTree("mainstay", checkout.resolve("packaging/helm/mainstay")), chart);
+        reportArtifact(chart);
         for (String name : List.of("kubernetes/mainstay.yaml", "Dockerfile")) {
             Path source = checkout.resolve("packaging").resolve(name);
             Path file = to.resolve(source.getFileName());
             Files.copy(source, file, StandardCopyOption.REPLACE_EXISTING);
-            made(file);
+            reportArtifact(file);
         }
     }
 
-    private void made(Path file) throws IOException {
-        says.println("%5d MB  %s".formatted(Files.size(file) / 1_000_000, file));
+    private void reportArtifact(Path file) throws IOException {
+        log.println("%5d MB  %s".formatted(Files.size(file) / 1_000_000, file));
     }
 
-    private static String system() {
+    private static String operatingSystem() {
         String name = System.getProperty("os.name").toLowerCase(Locale.ROOT);
         return name.contains("mac") ? "macos" : name.split(" ")[0];
     }
@@ -209,8 +209,8 @@ public final class Packager {
         return name.equals("aarch64") ? "arm64" : name.equals("x86_64") ? "amd64" : name;
     }
 
-    private static void remove(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void deleteRecursively(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

@@ -3,7 +3,7 @@ package io.mainstay.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.mainstay.cli.Json;
+import io.mainstay.cli.CliJson;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -27,13 +27,13 @@ class ChartTest {
 
     private static final Path CHART = Path.of("helm/mainstay");
     private static final Path MANIFESTS = Path.of("kubernetes/mainstay.yaml");
-    private static final Pattern PLACE =
+    private static final Pattern PLACEHOLDER =
             Pattern.compile("\\{\\{ \\.(Release\\.Name|Values\\.(\\w+))( \\| quote)? }}");
-    private static final Pattern OF_SEVERAL_NODES =
+    private static final Pattern MULTI_NODE_BLOCK =
             Pattern.compile(
                     "\\{\\{- if gt \\(int \\.Values\\.nodes\\) 1 }}.*?\\{\\{- end }}\n",
                     Pattern.DOTALL);
-    private static final String HEAD =
+    private static final String HEADER =
             "# Made from the chart in packaging/helm with its defaults; a test holds it up to date. Put a password into the secret first.\n";
 
     private static Map<?, ?> yaml(Path file) throws IOException {
@@ -41,11 +41,11 @@ class ChartTest {
                 new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file));
     }
 
-    private static String filledIn() throws IOException {
+    private static String renderWithDefaults() throws IOException {
         Map<?, ?> values = yaml(CHART.resolve("values.yaml"));
         String template = Files.readString(CHART.resolve("templates/mainstay.yaml"));
-        Matcher place = PLACE.matcher(OF_SEVERAL_NODES.matcher(template).replaceAll(""));
-        return HEAD
+        Matcher place = PLACEHOLDER.matcher(MULTI_NODE_BLOCK.matcher(template).replaceAll(""));
+        return HEADER
                 + place.replaceAll(
                         found -> {
                             String text =
@@ -53,13 +53,13 @@ class ChartTest {
                                             ? "mainstay"
                                             : String.valueOf(values.get(found.group(2)));
                             return Matcher.quoteReplacement(
-                                    found.group(3) == null ? text : Json.write(text));
+                                    found.group(3) == null ? text : CliJson.write(text));
                         });
     }
 
     @Test
     void theManifestsAreTheChartWithItsDefaults() throws IOException {
-        String filled = filledIn();
+        String filled = renderWithDefaults();
         assertThat(filled).doesNotContain("{{");
         if (Boolean.getBoolean("mainstay.write-docs")) {
             Files.writeString(MANIFESTS, filled);
@@ -71,7 +71,7 @@ class ChartTest {
     void everyManifestIsYamlWithItsKind() throws IOException {
         List<Object> kinds = new ArrayList<>();
         for (Object document :
-                new Load(LoadSettings.builder().build()).loadAllFromString(filledIn())) {
+                new Load(LoadSettings.builder().build()).loadAllFromString(renderWithDefaults())) {
             kinds.add(((Map<?, ?>) document).get("kind"));
         }
         assertThat(kinds)
@@ -86,7 +86,7 @@ class ChartTest {
 
     /// Ports over TLS need a certificate, and that of other nodes an invitation: whoever sets them up opens them.
     @Test
-    void everyPortOfTheReferenceIsOpenInEveryContainer() throws IOException {
+    void everyDocumentedPortIsExposedInEveryContainer() throws IOException {
         Pattern row = Pattern.compile("\\| `([a-z0-9-]+)\\.port` \\| `(\\d+)` .*");
         List<String> ports =
                 Files.readAllLines(Path.of("../docs/configuration.md")).stream()
@@ -100,21 +100,21 @@ class ChartTest {
         assertThat(Packager.PORTS).containsExactlyInAnyOrderElementsOf(ports);
         assertThat(Files.readString(Path.of("Dockerfile")))
                 .contains("EXPOSE " + String.join(" ", Packager.PORTS));
-        assertThat(filledIn())
+        assertThat(renderWithDefaults())
                 .contains(ports.stream().map(port -> "containerPort: " + port + "}").toList())
                 .contains(ports.stream().map(port -> "port: " + port + ", target").toList());
     }
 
     /// By helm itself, as users do it.
     @Test
-    void threeNodesKnowOneAnotherAndTheirSecret() throws IOException {
+    void threeNodesGetTheSeedListAndTheClusterSecret() throws IOException {
         boolean there = helm() != null;
         if (!there && "true".equals(System.getenv("MAINSTAY_CI"))) {
             throw new IllegalStateException("needed: helm");
         }
         assumeTrue(there, "helm");
         String made =
-                Commands.output(
+                ExternalCommandRunner.run(
                         String.valueOf(helm()),
                         "template",
                         "try",
@@ -146,7 +146,7 @@ class ChartTest {
 
     private static @Nullable Path helm() {
         return Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
-                .map(folder -> Path.of(folder, "helm"))
+                .map(directory -> Path.of(directory, "helm"))
                 .filter(Files::isExecutable)
                 .findFirst()
                 .orElse(null);

@@ -17,11 +17,11 @@ class ClientInstallationTest {
 
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void anApplicationElsewhereIsBuiltWithTheClientAndTheStarter() throws IOException {
-        Path checkout = Files.createDirectories(folder.resolve("checkout"));
+    void externalApplicationBuildsWithTheClientAndTheStarter() throws IOException {
+        Path checkout = Files.createDirectories(directory.resolve("checkout"));
         sh(
                 CHECKOUT,
                 "tar -cf - --exclude=target --exclude=.git --exclude=.build --exclude=dist --exclude=node_modules . | tar -xf - -C '"
@@ -32,7 +32,7 @@ class ClientInstallationTest {
 
         sh(checkout, "./mainstay install-client " + maven);
 
-        Path application = folder.resolve("application");
+        Path application = directory.resolve("application");
         Path sources = Files.createDirectories(application.resolve("src/main/java"));
         Files.writeString(application.resolve("pom.xml"), pom());
         Files.writeString(
@@ -58,19 +58,19 @@ class ClientInstallationTest {
     /// The user's own repository by links, but for our artifacts: those of the test must not reach other builds.
     private Path repository() throws IOException {
         Path own = Path.of(System.getProperty("user.home"), ".m2", "repository");
-        Path repository = Files.createDirectories(folder.resolve("repository"));
+        Path repository = Files.createDirectories(directory.resolve("repository"));
         link(own, repository, "io");
         link(own.resolve("io"), Files.createDirectories(repository.resolve("io")), "mainstay");
         return repository;
     }
 
-    private static void link(Path from, Path to, String without) throws IOException {
+    private static void link(Path from, Path to, String excluded) throws IOException {
         if (!Files.isDirectory(from)) {
             return;
         }
         try (Stream<Path> entries = Files.list(from)) {
             for (Path entry : entries.toList()) {
-                if (!entry.getFileName().toString().equals(without)) {
+                if (!entry.getFileName().toString().equals(excluded)) {
                     Files.createSymbolicLink(to.resolve(entry.getFileName()), entry);
                 }
             }
@@ -78,8 +78,8 @@ class ClientInstallationTest {
     }
 
     /// Without the Java of the build: that of the machine is taken.
-    private static void sh(Path folder, String command) throws IOException {
-        Commands.output(
+    private static void sh(Path directory, String command) throws IOException {
+        ExternalCommandRunner.run(
                 "env",
                 "-u",
                 "JAVA_HOME",
@@ -87,7 +87,7 @@ class ClientInstallationTest {
                 "MAVEN_OPTS",
                 "sh",
                 "-c",
-                "cd '" + folder + "' && " + command);
+                "cd '" + directory + "' && " + command);
     }
 
     private static String pom() throws IOException {

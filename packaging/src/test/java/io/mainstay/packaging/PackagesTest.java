@@ -3,7 +3,7 @@ package io.mainstay.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.mainstay.packaging.Installed.Node;
+import io.mainstay.packaging.InstalledDistribution.Node;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,39 +26,39 @@ import java.util.stream.Stream;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class PackagesTest {
 
-    private static final int NOBODY = 65_534;
+    private static final int UNPRIVILEGED_UID = 65_534;
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
     private static final Path OLD_DATA =
             Path.of("src/test/resources/data-0.1.0.tar.gz").toAbsolutePath();
 
-    private static Path room;
+    private static Path workDirectory;
     private static Path packages;
     private static String version;
 
     @BeforeAll
-    static void makeThem() throws IOException {
+    static void buildPackages() throws IOException {
         version = projectVersion();
         Path server = CHECKOUT.resolve("server/target/mainstay-server-" + version + ".jar");
-        needed(
+        requireTool(
                 Files.exists(server),
                 "a built server, which 'mvn verify' has and 'mvn test' has not");
         Path jdk = Path.of(System.getProperty("java.home"));
-        needed(
+        requireTool(
                 Files.isDirectory(jdk.resolve("jmods"))
-                        || Commands.output(jdk.resolve("bin/jlink").toString(), "--help")
+                        || ExternalCommandRunner.run(jdk.resolve("bin/jlink").toString(), "--help")
                                 .contains("image enabled"),
                 "a JDK whose jlink can make a runtime");
-        room = Files.createTempDirectory("mainstay-packages");
-        Files.setPosixFilePermissions(room, PosixFilePermissions.fromString("rwxr-xr-x"));
-        packages = room.resolve("dist");
+        workDirectory = Files.createTempDirectory("mainstay-packages");
+        Files.setPosixFilePermissions(workDirectory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        packages = workDirectory.resolve("dist");
         System.setProperty("mainstay.package.compression", "1");
-        new Packager(CHECKOUT, packages, version, version + "~test", System.out).all();
+        new Packager(CHECKOUT, packages, version, version + "~test", System.out).buildAll();
     }
 
     @AfterAll
-    static void removeThem() throws IOException {
-        if (room != null) {
-            Commands.output("rm", "-rf", room.toString());
+    static void deletePackages() throws IOException {
+        if (workDirectory != null) {
+            ExternalCommandRunner.run("rm", "-rf", workDirectory.toString());
         }
     }
 
@@ -72,19 +72,19 @@ class PackagesTest {
     }
 
     /// Missing tools skip a test on a person's machine, and fail it where everything is checked.
-    private static void needed(boolean there, String what) {
-        if (!there && "true".equals(System.getenv("MAINSTAY_CI"))) {
+    private static void requireTool(boolean available, String what) {
+        if (!available && "true".equals(System.getenv("MAINSTAY_CI"))) {
             throw new IllegalStateException("needed: " + what);
         }
-        assumeTrue(there, what);
+        assumeTrue(available, what);
     }
 
-    private static boolean has(String tool) {
+    private static boolean hasTool(String tool) {
         return Stream.of("/usr/bin/", "/usr/sbin/", "/bin/", "/sbin/")
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder + tool)));
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory + tool)));
     }
 
-    private static Path made(String pattern) throws IOException {
+    private static Path findPackage(String pattern) throws IOException {
         try (Stream<Path> files = Files.list(packages)) {
             return files.filter(file -> file.getFileName().toString().matches(pattern))
                     .findFirst()
@@ -94,47 +94,47 @@ class PackagesTest {
 
     /// A folder of `user`, and nobody else's.
     private static Path home(String name, int user) throws IOException {
-        Path home = Files.createDirectories(room.resolve(name));
-        own(home, user);
+        Path home = Files.createDirectories(workDirectory.resolve(name));
+        chown(home, user);
         return home;
     }
 
-    private static void own(Path file, int user) throws IOException {
-        if (Installed.isRoot()) {
-            Commands.output("chown", "-R", user + ":" + user, file.toString());
+    private static void chown(Path file, int user) throws IOException {
+        if (InstalledDistribution.isRoot()) {
+            ExternalCommandRunner.run("chown", "-R", user + ":" + user, file.toString());
         }
     }
 
-    private static List<String> typed(int user, Path launcher) {
-        List<String> command = new ArrayList<>(Installed.as(user));
+    private static List<String> launcherCommand(int user, Path launcher) {
+        List<String> command = new ArrayList<>(InstalledDistribution.runAsPrefix(user));
         command.add(launcher.toString());
         return command;
     }
 
     @Test
-    void theArchiveRunsWhereverItIsMovedTo() throws IOException {
-        Path there = Files.createDirectories(room.resolve("some where"));
-        Commands.output(
-                "tar", "-xzf", made("mainstay-.*\\.tar\\.gz").toString(), "-C", there.toString());
-        Path program = there.resolve("moved");
-        Files.move(there.resolve("mainstay-" + version), program);
+    void archiveIsRelocatable() throws IOException {
+        Path available = Files.createDirectories(workDirectory.resolve("some where"));
+        ExternalCommandRunner.run(
+                "tar", "-xzf", findPackage("mainstay-.*\\.tar\\.gz").toString(), "-C", available.toString());
+        Path program = available.resolve("moved");
+        Files.move(available.resolve("mainstay-" + version), program);
         assertThat(program.resolve("ops/mainstay-alerts.yml")).isRegularFile();
         assertThat(program.resolve("docs/guides/monitoring.md")).isRegularFile();
         assertThat(program.resolve("THIRD-PARTY-NOTICES"))
                 .content()
                 .contains("netty-common-", "Apache Kafka", "Eclipse Public License");
         assertThat(program.resolve("runtime/legal/java.base")).isNotEmptyDirectory();
-        Path link = room.resolve("mainstay");
+        Path link = workDirectory.resolve("mainstay");
         Files.createSymbolicLink(link, Path.of("some where/moved/bin/mainstay"));
-        Path home = home("archive-home", NOBODY);
-        Installed mainstay = new Installed(typed(NOBODY, link), home);
+        Path home = home("archive-home", UNPRIVILEGED_UID);
+        InstalledDistribution mainstay = new InstalledDistribution(launcherCommand(UNPRIVILEGED_UID, link), home);
 
         assertThat(mainstay.run("--version")).startsWith("mainstay " + version + " (");
         // Ends with an error if the start cache cannot be used.
         Map<String, String> strict = Map.of("MAINSTAY_JAVA_OPTS", "-XX:AOTMode=on");
         try (Node node = mainstay.start(strict, "start", "--data", "data")) {
-            StockClients.eureka(node);
-            StockClients.amqp(node, "guest", "guest");
+            StockClientChecks.eureka(node);
+            StockClientChecks.amqp(node, "guest", "guest");
             assertThat(mainstay.run("status", "--server", node.url())).contains("healthy");
             assertThat(mainstay.run("registry", "services", "--server", node.url()))
                     .contains("SHOP");
@@ -145,7 +145,7 @@ class PackagesTest {
 
     @Test
     void theDebianPackageUpgradesAndKeepsDataAndConfiguration() throws IOException {
-        needed(Installed.isRoot() && has("dpkg") && has("useradd"), "root, dpkg and useradd");
+        requireTool(InstalledDistribution.isRoot() && hasTool("dpkg") && hasTool("useradd"), "root, dpkg and useradd");
         Path root = emptySystem();
         Path old = earlierPackage();
         dpkg(root, "--install", old.toString());
@@ -154,14 +154,14 @@ class PackagesTest {
         Files.writeString(config, "node.id: kept\n", StandardOpenOption.APPEND);
         Path data = root.resolve("var/lib/mainstay");
         assertThat(Files.getAttribute(data, "unix:uid")).isEqualTo(user);
-        Commands.output("tar", "-xzf", OLD_DATA.toString(), "-C", data.toString());
-        own(data, user);
+        ExternalCommandRunner.run("tar", "-xzf", OLD_DATA.toString(), "-C", data.toString());
+        chown(data, user);
 
-        dpkg(root, "--install", made("mainstay_.*\\.deb").toString());
+        dpkg(root, "--install", findPackage("mainstay_.*\\.deb").toString());
 
         assertThat(config).content().contains("node.id: kept");
         assertThat(root.resolve("usr/lib/mainstay/lib/only-in-0.1.0.jar")).doesNotExist();
-        Installed mainstay = new Installed(typed(user, root.resolve("usr/bin/mainstay")), room);
+        InstalledDistribution mainstay = new InstalledDistribution(launcherCommand(user, root.resolve("usr/bin/mainstay")), workDirectory);
         try (Node node =
                 mainstay.start(
                         Map.of(),
@@ -173,8 +173,8 @@ class PackagesTest {
             assertThat(mainstay.run("status", "--server", node.url())).contains("kept");
             assertThat(mainstay.run("registry", "services", "--server", node.url()))
                     .contains("BILLING");
-            assertThat(StockClients.take(node, "orders")).containsExactly("one", "two", "three");
-            StockClients.eureka(node);
+            assertThat(StockClientChecks.drain(node, "orders")).containsExactly("one", "two", "three");
+            StockClientChecks.eureka(node);
             assertThat(node.stop()).isEqualTo(143);
         }
 
@@ -186,9 +186,9 @@ class PackagesTest {
 
     /// What dpkg and useradd expect to find.
     private static Path emptySystem() throws IOException {
-        Path root = room.resolve("root");
-        for (String folder : List.of("etc", "var/lib/dpkg/info", "var/lib/dpkg/updates")) {
-            Files.createDirectories(root.resolve(folder));
+        Path root = workDirectory.resolve("root");
+        for (String directory : List.of("etc", "var/lib/dpkg/info", "var/lib/dpkg/updates")) {
+            Files.createDirectories(root.resolve(directory));
         }
         Files.writeString(root.resolve("var/lib/dpkg/status"), "");
         Files.writeString(root.resolve("etc/passwd"), "root:x:0:0:root:/root:/bin/sh\n");
@@ -200,11 +200,11 @@ class PackagesTest {
 
     /// One with a file that this version does not have.
     private static Path earlierPackage() throws IOException {
-        Path program = Files.createDirectories(room.resolve("earlier/lib")).getParent();
+        Path program = Files.createDirectories(workDirectory.resolve("earlier/lib")).getParent();
         Files.writeString(program.resolve("lib/only-in-0.1.0.jar"), "");
-        Path file = room.resolve("earlier.deb");
-        String architecture = Commands.output("dpkg", "--print-architecture").strip();
-        new DebianPackage(CHECKOUT.resolve("packaging/src/main/debian"), "0.1.0", architecture)
+        Path file = workDirectory.resolve("earlier.deb");
+        String architecture = ExternalCommandRunner.run("dpkg", "--print-architecture").strip();
+        new DebianPackageWriter(CHECKOUT.resolve("packaging/src/main/debian"), "0.1.0", architecture)
                 .write(program, List.of(CHECKOUT.resolve("LICENSE")), file);
         return file;
     }
@@ -218,7 +218,7 @@ class PackagesTest {
                                 "--force-depends",
                                 "--force-script-chrootless"));
         command.addAll(List.of(arguments));
-        Commands.output(command.toArray(String[]::new));
+        ExternalCommandRunner.run(command.toArray(String[]::new));
     }
 
     private static int idOf(Path root, String user) throws IOException {
@@ -231,18 +231,18 @@ class PackagesTest {
     }
 
     @Test
-    void theImageRunsWithNothingOfThisMachine() throws IOException {
-        needed(Installed.isRoot() && has("umoci") && has("chroot"), "root, umoci and chroot");
-        Path layout = Files.createDirectories(room.resolve("layout"));
-        Commands.output("tar", "-xf", made(".*\\.oci\\.tar").toString(), "-C", layout.toString());
-        Path bundle = room.resolve("bundle");
-        Commands.output("umoci", "unpack", "--image", layout + ":" + version, bundle.toString());
+    void imageRunsWithoutHostFiles() throws IOException {
+        requireTool(InstalledDistribution.isRoot() && hasTool("umoci") && hasTool("chroot"), "root, umoci and chroot");
+        Path layout = Files.createDirectories(workDirectory.resolve("layout"));
+        ExternalCommandRunner.run("tar", "-xf", findPackage(".*\\.oci\\.tar").toString(), "-C", layout.toString());
+        Path bundle = workDirectory.resolve("bundle");
+        ExternalCommandRunner.run("umoci", "unpack", "--image", layout + ":" + version, bundle.toString());
         Path root = bundle.resolve("rootfs");
         assertThat(root.resolve("opt/mainstay/THIRD-PARTY-NOTICES")).isNotEmptyFile();
-        devices(root);
-        String user = Packager.USER + ":" + Packager.USER;
-        Installed mainstay =
-                new Installed(
+        createDevices(root);
+        String user = Packager.IMAGE_UID + ":" + Packager.IMAGE_UID;
+        InstalledDistribution mainstay =
+                new InstalledDistribution(
                         List.of(
                                 "unshare",
                                 "--mount",
@@ -251,7 +251,7 @@ class PackagesTest {
                                 "mount --rbind /proc '%s/proc' && exec chroot --userspec=%s '%s' /opt/mainstay/bin/mainstay-container \"$@\""
                                         .formatted(root, user, root),
                                 "sh"),
-                        room);
+                        workDirectory);
         // As the image's configuration sets them, but reached from this machine only.
         Map<String, String> environment =
                 Map.of(
@@ -261,22 +261,22 @@ class PackagesTest {
         try (Node node = mainstay.start(environment)) {
             assertThat(node.call("GET", node.http(), "/api/v1/overview", "").statusCode())
                     .isEqualTo(401);
-            StockClients.amqp(node, "admin", "a password of some length");
+            StockClientChecks.amqp(node, "admin", "a password of some length");
             assertThat(node.stop()).isEqualTo(143);
         }
     }
 
     /// Those that every engine gives a container, as it does /proc.
-    private static void devices(Path root) throws IOException {
+    private static void createDevices(Path root) throws IOException {
         Files.createDirectories(root.resolve("proc"));
-        Path folder = Files.createDirectories(root.resolve("dev"));
+        Path directory = Files.createDirectories(root.resolve("dev"));
         for (String device : List.of("null 1 3", "zero 1 5", "random 1 8", "urandom 1 9")) {
             String[] numbers = device.split(" ");
-            Commands.output(
+            ExternalCommandRunner.run(
                     "mknod",
                     "-m",
                     "666",
-                    folder.resolve(numbers[0]).toString(),
+                    directory.resolve(numbers[0]).toString(),
                     "c",
                     numbers[1],
                     numbers[2]);

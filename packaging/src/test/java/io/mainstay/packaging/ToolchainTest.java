@@ -90,10 +90,10 @@ class ToolchainTest {
         jdk(directory.resolve("jdk-25"), "25.0.1");
         executable(
                 directory.resolve("maven/bin/mvn"), "#!/bin/sh\necho \"mvn runs on $JAVA_HOME\"\n");
-        startMakers();
+        startDownloadServer();
     }
 
-    private void startMakers() throws Exception {
+    private void startDownloadServer() throws Exception {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
         server.createContext(
                 "/",
@@ -117,7 +117,7 @@ class ToolchainTest {
     }
 
     @AfterEach
-    void stopMakers() {
+    void stopDownloadServer() {
         server.stop(0);
     }
 
@@ -143,7 +143,7 @@ class ToolchainTest {
     }
 
     @Test
-    void toolsOfTheMachineAreUsed() throws Exception {
+    void installedToolsAreUsed() throws Exception {
         jdk(directory.resolve("jdk-21"), "25");
         Files.createSymbolicLink(bin.resolve("mvn"), directory.resolve("maven/bin/mvn"));
 
@@ -198,7 +198,7 @@ class ToolchainTest {
     }
 
     @Test
-    void packagesAreMadeWithTheMakersJdk() throws Exception {
+    void packagesAreBuiltWithTheVendorJdk() throws Exception {
         executable(bin.resolve("micromamba"), "#!/bin/sh\nexit 1\n");
         jdk(tools.resolve("conda-jdk/lib/jvm"), "25");
         Files.createFile(tools.resolve("conda-jdk/installed"));
@@ -210,7 +210,7 @@ class ToolchainTest {
     }
 
     @Test
-    void theMakersAreUsedWhenCondaFails() throws Exception {
+    void vendorDownloadsAreUsedWhenCondaFails() throws Exception {
         executable(bin.resolve("conda"), "#!/bin/sh\nmkdir -p \"$5\"; echo no network; exit 1\n");
 
         assertThat(run("test").output())
@@ -255,7 +255,7 @@ class ToolchainTest {
     /// Serves a directory as an archive; returns the archive's checksum.
     private String archive(String path, String name, String algorithm) throws Exception {
         Path file = directory.resolve(name + ".tar.gz");
-        Tar.gzip(new FileTree().all(name, directory.resolve(name)), file);
+        TarWriter.gzip(new PackageFileTree().addTree(name, directory.resolve(name)), file);
         served.put(path, Files.readAllBytes(file));
         return HexFormat.of()
                 .formatHex(MessageDigest.getInstance(algorithm).digest(served.get(path)));

@@ -1,22 +1,22 @@
 package io.mainstay.server;
 
 import io.mainstay.cli.BackupCommand;
-import io.mainstay.cli.Cli;
+import io.mainstay.cli.CliErrorHandlers;
 import io.mainstay.cli.CommandTree;
-import io.mainstay.cli.NamesCommand;
+import io.mainstay.cli.CompleteNamesCommand;
 import io.mainstay.cli.StatusCommand;
 import io.mainstay.cli.VersionCommand;
-import io.mainstay.cli.access.AccessCommand;
-import io.mainstay.cli.cluster.ClusterCommand;
+import io.mainstay.cli.access.AccessCli;
+import io.mainstay.cli.cluster.ClusterCli;
 import io.mainstay.cli.coordination.CoordinationCommands;
-import io.mainstay.cli.gateway.RouteCommand;
-import io.mainstay.cli.job.JobCommand;
-import io.mainstay.cli.log.LogCommands;
+import io.mainstay.cli.gateway.RouteCli;
+import io.mainstay.cli.job.JobCli;
+import io.mainstay.cli.log.TopicAndGroupCommands;
 import io.mainstay.cli.messaging.MessagingCommands;
-import io.mainstay.cli.registry.RegistryCommand;
-import io.mainstay.cli.server.ServerCommand;
-import io.mainstay.cli.transactions.TransactionCommand;
-import io.mainstay.cli.user.UserCommand;
+import io.mainstay.cli.registry.RegistryCli;
+import io.mainstay.cli.server.SavedServerCli;
+import io.mainstay.cli.transactions.TransactionCli;
+import io.mainstay.cli.user.UserCli;
 import io.mainstay.server.command.ClusterUpCommand;
 import io.mainstay.server.command.CompletionCommand;
 import io.mainstay.server.command.ConfigCommand;
@@ -75,7 +75,7 @@ public final class Main implements Runnable {
 
     /// The whole tree of commands.
     public static CommandLine commandLine(NodeStarter starter) {
-        return Cli.prepare(commands(starter, null).root());
+        return CliErrorHandlers.install(commands(starter, null).root());
     }
 
     /// As much of the tree as `arguments` need.
@@ -86,7 +86,7 @@ public final class Main implements Runnable {
         CommandTree partial = commands(starter, arguments[0]);
         // A word that is no command is answered with those that are near it.
         boolean option = arguments[0].equals("--version") || arguments[0].equals("-V");
-        return partial.isEmpty() && !option ? commandLine(starter) : Cli.prepare(partial.root());
+        return partial.isEmpty() && !option ? commandLine(starter) : CliErrorHandlers.install(partial.root());
     }
 
     private static CommandTree commands(NodeStarter starter, @Nullable String invoked) {
@@ -94,32 +94,32 @@ public final class Main implements Runnable {
                 new CommandTree(new CommandLine(new Main()), invoked)
                         .add("start", () -> new StartCommand(starter))
                         .add("status", StatusCommand::new)
-                        .add("server", ServerCommand::new)
-                        .add("registry", RegistryCommand::new)
-                        .add("transaction", TransactionCommand::new)
+                        .add("server", SavedServerCli::new)
+                        .add("registry", RegistryCli::new)
+                        .add("transaction", TransactionCli::new)
                         .add(
                                 "user",
                                 () ->
-                                        new CommandLine(new UserCommand())
+                                        new CommandLine(new UserCli())
                                                 .addSubcommand(new UserInitCommand()))
                         .add(
                                 "cluster",
                                 () ->
-                                        new CommandLine(new ClusterCommand())
+                                        new CommandLine(new ClusterCli())
                                                 .addSubcommand(new ClusterUpCommand())
                                                 .addSubcommand(new RecoverCommand()))
-                        .add("access", AccessCommand::new)
-                        .add("route", RouteCommand::new)
+                        .add("access", AccessCli::new)
+                        .add("route", RouteCli::new)
                         .add("backup", BackupCommand::new)
                         .add("restore", RestoreCommand::new)
                         .add("journal", JournalCommand::new)
                         .add("config", ConfigCommand::new)
                         .add("doctor", () -> new DoctorCommand(starter))
                         .add("completion", CompletionCommand::new)
-                        .add("complete-names", NamesCommand::new)
+                        .add("complete-names", CompleteNamesCommand::new)
                         .add("version", VersionCommand::new);
-        return JobCommand.addTo(
-                CoordinationCommands.addTo(LogCommands.addTo(MessagingCommands.addTo(tree))));
+        return JobCli.addTo(
+                CoordinationCommands.addTo(TopicAndGroupCommands.addTo(MessagingCommands.addTo(tree))));
     }
 
     public static void main(String[] arguments) {
@@ -134,7 +134,7 @@ public final class Main implements Runnable {
             return;
         }
         if (version) {
-            spec.commandLine().getOut().println(VersionCommand.sentence());
+            spec.commandLine().getOut().println(VersionCommand.versionLine());
             spec.commandLine().getOut().flush();
         } else {
             spec.commandLine().usage(spec.commandLine().getOut());

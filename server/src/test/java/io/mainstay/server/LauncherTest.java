@@ -2,7 +2,7 @@ package io.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.cli.AdminProgram;
+import io.mainstay.cli.AdminCliMain;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +39,7 @@ class LauncherTest {
                                         .split(" \\| ")));
         given.addAll(List.of("user", "cluster"));
 
-        assertThat(given).isEqualTo(new TreeSet<>(commands(AdminProgram.commandLine())));
+        assertThat(given).isEqualTo(new TreeSet<>(commands(AdminCliMain.commandLine())));
         given.remove("rehearse");
         assertThat(
                         commands(

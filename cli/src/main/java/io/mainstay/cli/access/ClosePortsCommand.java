@@ -34,9 +34,9 @@ final class ClosePortsCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        goOn(yes, TurnedAway.byClosing(client, ports));
-        Object answer = client.put(TurnedAway.ACCESS, Map.of("close", ports));
-        done(answer, "for users only: " + String.join(", ", ports));
+        warnOrConfirm(yes, LockoutWarnings.forClosing(client, ports));
+        Object response = client.put(LockoutWarnings.ACCESS_PATH, Map.of("close", ports));
+        printResult(response, "for users only: " + String.join(", ", ports));
         return ExitCode.OK;
     }
 }

@@ -27,8 +27,8 @@ final class OpenPortsCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.put(TurnedAway.ACCESS, Map.of("open", ports));
-        done(answer, "for everybody on this machine: " + String.join(", ", ports));
+        Object response = client.put(LockoutWarnings.ACCESS_PATH, Map.of("open", ports));
+        printResult(response, "for everybody on this machine: " + String.join(", ", ports));
         return ExitCode.OK;
     }
 }

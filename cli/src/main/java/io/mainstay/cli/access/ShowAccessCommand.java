@@ -3,8 +3,8 @@ package io.mainstay.cli.access;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,16 +22,16 @@ final class ShowAccessCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get(TurnedAway.ACCESS);
-        show(answer, () -> table(answer));
+        Object response = client.get(LockoutWarnings.ACCESS_PATH);
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("port", "open to", "comes without credentials");
-        if (Json.member(answer, "openTo") instanceof Map<?, ?> openTo) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("port", "open to", "comes without credentials");
+        if (CliJson.member(response, "openTo") instanceof Map<?, ?> openTo) {
             openTo.forEach(
-                    (port, whom) -> table.row(port, whom, TurnedAway.names(answer, port::equals)));
+                    (port, audience) -> table.row(port, audience, LockoutWarnings.clientNames(response, port::equals)));
         }
         return table;
     }

@@ -3,8 +3,8 @@ package io.mainstay.cli.cluster;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,27 +31,27 @@ final class ClusterStatusCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/cluster");
-        if (!json() && !quiet()) {
-            out().println(Table.sentence(Json.member(answer, "verdict")));
-            for (String more : List.of("zones", "clocks", "moving")) {
-                if (Json.member(answer, more) instanceof String told && !told.isEmpty()) {
-                    out().println(Table.sentence(told));
+        Object response = client.get("/cluster");
+        if (!isJsonOutput() && !isQuiet()) {
+            out().println(TextTable.printableMessage(CliJson.member(response, "verdict")));
+            for (String field : List.of("zones", "clocks", "moving")) {
+                if (CliJson.member(response, field) instanceof String message && !message.isEmpty()) {
+                    out().println(TextTable.printableMessage(message));
                 }
             }
             out().println();
         }
-        show(answer, () -> nodes(answer));
-        if (groups && !json() && !quiet()) {
+        show(response, () -> nodeTable(response));
+        if (groups && !isJsonOutput() && !isQuiet()) {
             out().println();
-            groups(answer).print(out());
+            groupTable(response).print(out());
         }
         return ExitCode.OK;
     }
 
-    private static Table nodes(@Nullable Object answer) {
-        Table table =
-                new Table(
+    private static TextTable nodeTable(@Nullable Object response) {
+        TextTable table =
+                new TextTable(
                         "node",
                         "name",
                         "state",
@@ -60,56 +60,56 @@ final class ClusterStatusCommand extends AdminCommand {
                         "behind",
                         "address",
                         "release");
-        for (Object node : Json.list(answer, "nodes")) {
+        for (Object node : CliJson.list(response, "nodes")) {
             table.row(
-                    Json.member(node, "node"),
-                    Json.member(node, "name"),
+                    CliJson.member(node, "node"),
+                    CliJson.member(node, "name"),
                     state(node),
-                    Boolean.TRUE.equals(Json.member(node, "mayStop")) ? "yes" : "no",
-                    Json.member(node, "leads"),
-                    Json.member(node, "behind"),
-                    Json.member(node, "address"),
-                    Json.member(node, "release"));
+                    Boolean.TRUE.equals(CliJson.member(node, "mayStop")) ? "yes" : "no",
+                    CliJson.member(node, "leads"),
+                    CliJson.member(node, "behind"),
+                    CliJson.member(node, "address"),
+                    CliJson.member(node, "release"));
         }
         return table;
     }
 
     private static Object state(@Nullable Object node) {
         String state =
-                Table.text(Json.member(node, "state"))
-                        + Json.list(node, "impairments").stream()
-                                .map(each -> ", " + Table.text(each))
+                TextTable.text(CliJson.member(node, "state"))
+                        + CliJson.list(node, "impairments").stream()
+                                .map(each -> ", " + TextTable.text(each))
                                 .collect(Collectors.joining());
-        return Boolean.TRUE.equals(Json.member(node, "leaving"))
+        return Boolean.TRUE.equals(CliJson.member(node, "leaving"))
                 ? state + ", being replaced"
-                : Boolean.TRUE.equals(Json.member(node, "drained"))
+                : Boolean.TRUE.equals(CliJson.member(node, "drained"))
                         ? state.replaceFirst("^\\w+", "drained")
                         : state;
     }
 
-    private static Table groups(@Nullable Object answer) {
-        Table table = new Table("group", "leader", "voters", "entries", "behind");
-        for (Object group : Json.list(answer, "groups")) {
+    private static TextTable groupTable(@Nullable Object response) {
+        TextTable table = new TextTable("group", "leader", "voters", "entries", "behind");
+        for (Object group : CliJson.list(response, "groups")) {
             table.row(
-                    Json.member(group, "name"),
-                    NodeName.inCluster(answer, Json.member(group, "leader")),
-                    Json.list(group, "voters").stream()
-                            .map(voter -> NodeName.inCluster(answer, voter))
+                    CliJson.member(group, "name"),
+                    NodeDisplayName.inCluster(response, CliJson.member(group, "leader")),
+                    CliJson.list(group, "voters").stream()
+                            .map(voter -> NodeDisplayName.inCluster(response, voter))
                             .collect(Collectors.joining(", ")),
-                    Json.member(group, "endOffset"),
-                    behind(answer, Json.member(group, "behind")));
+                    CliJson.member(group, "endOffset"),
+                    formatLag(response, CliJson.member(group, "behind")));
         }
         return table;
     }
 
     /// `n2: 17` for a node that lacks 17 entries.
-    private static String behind(@Nullable Object answer, @Nullable Object byNode) {
+    private static String formatLag(@Nullable Object response, @Nullable Object byNode) {
         return byNode instanceof Map<?, ?> nodes
                 ? nodes.entrySet().stream()
                         .filter(node -> !"0".equals(String.valueOf(node.getValue())))
                         .map(
                                 node ->
-                                        NodeName.inCluster(answer, node.getKey())
+                                        NodeDisplayName.inCluster(response, node.getKey())
                                                 + ": "
                                                 + node.getValue())
                         .collect(Collectors.joining(", "))

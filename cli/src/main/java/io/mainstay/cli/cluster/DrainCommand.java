@@ -4,8 +4,8 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
         })
 final class DrainCommand extends AdminCommand {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final long LOOK_MS = 500;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final long POLL_INTERVAL_MS = 500;
 
     @Parameters(paramLabel = "NODE", description = "Its name or number.")
     private String node = "";
@@ -45,65 +45,65 @@ final class DrainCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        String path = "/cluster/nodes/" + AdminClient.segment(node) + "/drained";
+        String path = "/cluster/nodes/" + AdminClient.encodeSegment(node) + "/drained";
         if (dryRun) {
-            Object now = client.get("/cluster");
-            show(now, () -> plan(now));
+            Object cluster = client.get("/cluster");
+            show(cluster, () -> plan(cluster));
             return ExitCode.OK;
         }
         if (undo) {
             Object undone = client.delete(path);
-            done(undone, "node " + NodeName.of(undone, node) + " leads again");
+            printResult(undone, "node " + NodeDisplayName.of(undone, node) + " leads again");
             return ExitCode.OK;
         }
-        Object answer = client.put(path, null);
-        Object number = Json.member(answer, "node");
-        long before = -1;
-        for (long waited = 0, left; (left = leads(client, number)) > 0; waited += LOOK_MS) {
-            if (left != before && !json() && !quiet()) {
-                out().println("It still leads " + left + " raft groups.");
+        Object response = client.put(path, null);
+        Object nodeId = CliJson.member(response, "node");
+        long previous = -1;
+        for (long waitedMs = 0, remaining; (remaining = countLedGroups(client, nodeId)) > 0; waitedMs += POLL_INTERVAL_MS) {
+            if (remaining != previous && !isJsonOutput() && !isQuiet()) {
+                out().println("It still leads " + remaining + " raft groups.");
                 out().flush();
             }
-            before = left;
-            if (waited >= PATIENCE.toMillis()) {
+            previous = remaining;
+            if (waitedMs >= TIMEOUT.toMillis()) {
                 throw new CliException(
                         ExitCode.TIMEOUT,
                         "it still leads "
-                                + leads(client, number)
+                                + countLedGroups(client, nodeId)
                                 + " raft groups: the others take none over while a node is away or has just come back");
             }
             try {
-                TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return ExitCode.FAILED;
             }
         }
-        done(answer, "node " + NodeName.of(answer, node) + " leads nothing that others can lead");
+        printResult(response, "node " + NodeDisplayName.of(response, node) + " leads nothing that others can lead");
         return ExitCode.OK;
     }
 
     /// What becomes of each raft group that the node leads.
-    private Table plan(@Nullable Object now) {
-        Object number =
-                Json.list(now, "nodes").stream()
+    private TextTable plan(@Nullable Object cluster) {
+        Object nodeId =
+                CliJson.list(cluster, "nodes").stream()
                         .filter(
                                 each ->
-                                        node.equals(Json.member(each, "name"))
-                                                || node.equals("" + Json.member(each, "node")))
-                        .map(each -> Json.member(each, "node"))
+                                        node.equals(CliJson.member(each, "name"))
+                                                || node.equals("" + CliJson.member(each, "node")))
+                        .map(each -> CliJson.member(each, "node"))
                         .findFirst()
                         .orElseThrow(
                                 () ->
                                         new CliException(
                                                 ExitCode.NOT_FOUND,
-                                                "there is no node " + Table.text(node)));
-        Table table = new Table("raft group", "what happens");
-        for (Object group : Json.list(now, "groups")) {
-            if (number.equals(Json.member(group, "leader"))) {
+                                                "there is no node " + TextTable.text(node)));
+        TextTable table = new TextTable("raft group", "what happens");
+        for (Object group : CliJson.list(cluster, "groups")) {
+            if (nodeId.equals(CliJson.member(group, "leader"))) {
                 table.row(
-                        Json.member(group, "name"),
-                        Json.list(group, "voters").size() > 1
+                        CliJson.member(group, "name"),
+                        CliJson.list(group, "voters").size() > 1
                                 ? "another node takes it over"
                                 : "stays: no other node has it");
             }
@@ -112,10 +112,10 @@ final class DrainCommand extends AdminCommand {
     }
 
     /// Raft groups that it leads and that have other voters.
-    private static long leads(AdminClient client, @Nullable Object number) {
-        return Json.list(client.get("/cluster"), "groups").stream()
-                .filter(group -> String.valueOf(Json.member(group, "leader")).equals("" + number))
-                .filter(group -> List.copyOf(Json.list(group, "voters")).size() > 1)
+    private static long countLedGroups(AdminClient client, @Nullable Object nodeId) {
+        return CliJson.list(client.get("/cluster"), "groups").stream()
+                .filter(group -> String.valueOf(CliJson.member(group, "leader")).equals("" + nodeId))
+                .filter(group -> List.copyOf(CliJson.list(group, "voters")).size() > 1)
                 .count();
     }
 }

@@ -3,8 +3,8 @@ package io.mainstay.cli.cluster;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -26,8 +26,8 @@ final class MayStopCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/cluster/nodes/" + AdminClient.segment(node) + "/may-stop");
-        done(answer, Table.sentence(Json.member(answer, "sentence")));
-        return Boolean.TRUE.equals(Json.member(answer, "mayStop")) ? ExitCode.OK : ExitCode.FAILED;
+        Object response = client.get("/cluster/nodes/" + AdminClient.encodeSegment(node) + "/may-stop");
+        printResult(response, TextTable.printableMessage(CliJson.member(response, "sentence")));
+        return Boolean.TRUE.equals(CliJson.member(response, "mayStop")) ? ExitCode.OK : ExitCode.FAILED;
     }
 }

@@ -4,8 +4,8 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +30,8 @@ import java.util.concurrent.TimeUnit;
         })
 final class RemoveNodeCommand extends AdminCommand {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final long LOOK_MS = 500;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final long POLL_INTERVAL_MS = 500;
 
     @Parameters(paramLabel = "NODE", description = "Its name or number.")
     private String node = "";
@@ -49,56 +49,56 @@ final class RemoveNodeCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        String path = "/cluster/nodes/" + AdminClient.segment(node);
+        String path = "/cluster/nodes/" + AdminClient.encodeSegment(node);
         Object plan = client.get(path + "/removal");
-        String objection = Table.sentence(Json.member(plan, "objection"));
-        if (!objection.isEmpty()) {
-            throw new CliException(ExitCode.CONFLICT, objection);
+        String problem = TextTable.printableMessage(CliJson.member(plan, "objection"));
+        if (!problem.isEmpty()) {
+            throw new CliException(ExitCode.CONFLICT, problem);
         }
         if (dryRun) {
-            show(plan, () -> steps(plan));
+            show(plan, () -> stepTable(plan));
             return ExitCode.OK;
         }
-        if (!json() && !quiet()) {
-            steps(plan).print(out());
+        if (!isJsonOutput() && !isQuiet()) {
+            stepTable(plan).print(out());
             out().flush();
         }
-        if (Boolean.TRUE.equals(Json.member(plan, "losesData")) && !loseData) {
+        if (Boolean.TRUE.equals(CliJson.member(plan, "losesData")) && !loseData) {
             throw new CliException(
                     ExitCode.CONFLICT,
                     "nothing was changed: say --lose-data if what only this node has may be lost");
         }
-        confirm(yes, "Take node " + NodeName.of(plan, node) + " out of the cluster for good?");
-        Object answer = client.delete(path + "?lose-data=" + loseData);
-        awaitVotes(client, Json.member(answer, "node"));
-        done(answer, "node " + NodeName.of(plan, node) + " is none of the cluster any more");
+        confirm(yes, "Take node " + NodeDisplayName.of(plan, node) + " out of the cluster for good?");
+        Object response = client.delete(path + "?lose-data=" + loseData);
+        awaitVoterRemoval(client, CliJson.member(response, "node"));
+        printResult(response, "node " + NodeDisplayName.of(plan, node) + " is none of the cluster any more");
         return ExitCode.OK;
     }
 
-    private static Table steps(@Nullable Object plan) {
-        Table table = new Table("what happens");
-        Json.list(plan, "steps").forEach(table::row);
+    private static TextTable stepTable(@Nullable Object plan) {
+        TextTable table = new TextTable("what happens");
+        CliJson.list(plan, "steps").forEach(table::row);
         return table;
     }
 
     /// Until no raft group counts on the node's vote: from then on another one may be lost.
-    private void awaitVotes(AdminClient client, @Nullable Object number) {
-        long before = -1;
-        for (long waited = 0; waited < PATIENCE.toMillis(); waited += LOOK_MS) {
+    private void awaitVoterRemoval(AdminClient client, @Nullable Object nodeId) {
+        long previous = -1;
+        for (long waitedMs = 0; waitedMs < TIMEOUT.toMillis(); waitedMs += POLL_INTERVAL_MS) {
             long votes =
-                    Json.list(client.get("/cluster"), "groups").stream()
-                            .filter(group -> Json.list(group, "voters").contains(number))
+                    CliJson.list(client.get("/cluster"), "groups").stream()
+                            .filter(group -> CliJson.list(group, "voters").contains(nodeId))
                             .count();
             if (votes == 0) {
                 return;
             }
-            if (votes != before && !json() && !quiet()) {
+            if (votes != previous && !isJsonOutput() && !isQuiet()) {
                 out().println("It still has a vote in " + votes + " raft groups.");
                 out().flush();
             }
-            before = votes;
+            previous = votes;
             try {
-                TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;

@@ -8,14 +8,14 @@ public final class CoordinationCommands {
     private CoordinationCommands() {}
 
     public static CommandTree addTo(CommandTree tree) {
-        return tree.add("znode", ZnodeCommand::new)
-                .add("lock", LockCommand::new)
-                .add("elect", ElectCommand::new)
-                .add("semaphore", SemaphoreCommand::new)
+        return tree.add("znode", ZnodeCli::new)
+                .add("lock", RunWithLockCommand::new)
+                .add("elect", RunAsLeaderCommand::new)
+                .add("semaphore", RunWithSemaphoreCommand::new)
                 .add("locks", ListLocksCommand::new)
-                .add("counter", CounterCommand::new)
-                .add("filter", FilterCommand::new)
-                .add("cache", CacheCommand::new)
-                .add("ids", IdsCommand::new);
+                .add("counter", SharedCounterCommand::new)
+                .add("filter", BloomFilterCli::new)
+                .add("cache", CacheCli::new)
+                .add("ids", GenerateIdsCommand::new);
     }
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         })
 final class DeleteZnodeCommand extends AdminCommand {
 
-    @Mixin private Znodes znodes = new Znodes();
+    @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
     @Parameters(index = "0", paramLabel = "PATH", description = "Its path.")
     private String path = "";
@@ -36,7 +36,7 @@ final class DeleteZnodeCommand extends AdminCommand {
         if (all) {
             confirm(yes, "Delete " + path + " and all below it?");
         }
-        done(client.delete(znodes.call(path) + "&all=" + all), path + " is deleted");
+        printResult(client.delete(znodes.znodePath(path) + "&all=" + all), path + " is deleted");
         return ExitCode.OK;
     }
 }

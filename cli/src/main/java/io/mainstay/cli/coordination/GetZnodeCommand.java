@@ -3,7 +3,7 @@ package io.mainstay.cli.coordination;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
+import io.mainstay.cli.CliJson;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,19 +20,19 @@ import java.util.Base64;
         footer = {"  mainstay znode get /config/shop", "  mainstay znode get /config/shop -o json"})
 final class GetZnodeCommand extends AdminCommand {
 
-    @Mixin private Znodes znodes = new Znodes();
+    @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
     @Parameters(index = "0", paramLabel = "PATH", description = "Its path.")
     private String path = "";
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get(znodes.call(path) + "&limit=1");
-        if (!json() && Json.member(answer, "base64") instanceof String bytes) {
+        Object response = client.get(znodes.znodePath(path) + "&limit=1");
+        if (!isJsonOutput() && CliJson.member(response, "base64") instanceof String bytes) {
             System.out.writeBytes(Base64.getDecoder().decode(bytes));
             System.out.flush();
         } else {
-            done(answer, String.valueOf(Json.member(answer, "text") instanceof String t ? t : ""));
+            printResult(response, String.valueOf(CliJson.member(response, "text") instanceof String t ? t : ""));
         }
         return ExitCode.OK;
     }

@@ -4,7 +4,7 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ final class ImportZnodesCommand extends AdminCommand {
     private static final int PORT = 2181;
     private static final int PROBLEMS_SHOWN = 10;
 
-    @Mixin private Znodes znodes = new Znodes();
+    @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
     @Parameters(arity = "0..1", paramLabel = "HOST:PORT", description = "A running ZooKeeper.")
     private @Nullable String from;
@@ -85,8 +85,8 @@ final class ImportZnodesCommand extends AdminCommand {
     protected int run(AdminClient client) {
         checkOptions();
         Map<Path, FileTime> logTimes = logTimes();
-        SourceTree source = readSource();
-        ZnodeUpload upload = new ZnodeUpload(client, znodes, source);
+        ZnodeImportSource source = readSource();
+        ZnodeUploader upload = new ZnodeUploader(client, znodes, source);
         failOn(upload.plan(), ExitCode.FAILED, "nothing was imported");
         if (!prune && !merge) {
             failOn(
@@ -137,11 +137,11 @@ final class ImportZnodesCommand extends AdminCommand {
         }
     }
 
-    private SourceTree readSource() {
+    private ZnodeImportSource readSource() {
         try {
             return dataDir == null
                     ? readServer(String.valueOf(from))
-                    : ZooKeeperFiles.read(dataDir, logDir == null ? dataDir : logDir, path);
+                    : ZooKeeperDataDirReader.read(dataDir, logDir == null ? dataDir : logDir, path);
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED,
@@ -157,22 +157,22 @@ final class ImportZnodesCommand extends AdminCommand {
             return Map.of();
         }
         try {
-            return ZooKeeperFiles.logTimes(logDir == null ? dataDir : logDir);
+            return ZooKeeperDataDirReader.logTimes(logDir == null ? dataDir : logDir);
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED, "cannot list the transaction logs: " + e.getMessage(), e);
         }
     }
 
-    private SourceTree readServer(String address) throws IOException {
+    private ZnodeImportSource readServer(String address) throws IOException {
         int colon = address.lastIndexOf(':');
         String host = colon < 0 ? address : address.substring(0, colon);
-        try (ZooKeeperReader server =
-                new ZooKeeperReader(host, colon < 0 ? PORT : port(address.substring(colon + 1)))) {
+        try (ZooKeeperServerReader server =
+                new ZooKeeperServerReader(host, colon < 0 ? PORT : parsePort(address.substring(colon + 1)))) {
             if (auth != null) {
                 server.authenticate(auth);
             }
-            SourceTree tree = server.read(path);
+            ZnodeImportSource tree = server.read(path);
             if (!allowWriters) {
                 failOn(
                         changes(tree, server.read(path)),
@@ -187,7 +187,7 @@ final class ImportZnodesCommand extends AdminCommand {
 
     /// Paths that differ between two reads. `pzxid` is ignored: it changes when the ephemeral znodes
     /// of stopped clients expire.
-    private static List<String> changes(SourceTree first, SourceTree second) {
+    private static List<String> changes(ZnodeImportSource first, ZnodeImportSource second) {
         List<String> changed = new ArrayList<>();
         for (ZnodeRecord before : first.all()) {
             ZnodeRecord after = second.byPath().remove(before.path);
@@ -201,11 +201,11 @@ final class ImportZnodesCommand extends AdminCommand {
         return changed;
     }
 
-    private static int port(String text) {
+    private static int parsePort(String text) {
         try {
             return Integer.parseInt(text);
-        } catch (NumberFormatException none) {
-            throw new CliException(ExitCode.USAGE, "'" + text + "' is no port", none);
+        } catch (NumberFormatException cause) {
+            throw new CliException(ExitCode.USAGE, "'" + text + "' is no port", cause);
         }
     }
 
@@ -216,15 +216,15 @@ final class ImportZnodesCommand extends AdminCommand {
         StringBuilder message = new StringBuilder(summary);
         problems.stream()
                 .limit(PROBLEMS_SHOWN)
-                .forEach(problem -> message.append("\n  ").append(Table.text(problem)));
+                .forEach(problem -> message.append("\n  ").append(TextTable.text(problem)));
         if (problems.size() > PROBLEMS_SHOWN) {
             message.append("\n  and %,d more".formatted(problems.size() - PROBLEMS_SHOWN));
         }
         throw new CliException(exitCode, message.toString());
     }
 
-    private void report(SourceTree source, int pruned) {
-        if (!quiet()) {
+    private void report(ZnodeImportSource source, int pruned) {
+        if (!isQuiet()) {
             source.warnings().forEach(warning -> err().println("mainstay: " + warning));
             err().flush();
         }
@@ -233,7 +233,7 @@ final class ImportZnodesCommand extends AdminCommand {
         result.put("leftOut", source.ephemerals());
         result.put("pruned", pruned);
         result.put("zxid", source.zxid());
-        done(
+        printResult(
                 result,
                 "%d znodes are copied and verified up to zxid 0x%x; %d ephemeral znodes are left out%s"
                         .formatted(

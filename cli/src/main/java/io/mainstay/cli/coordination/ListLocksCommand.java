@@ -3,9 +3,9 @@ package io.mainstay.cli.coordination;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,27 +22,27 @@ import java.util.List;
         footer = {"  mainstay locks", "  mainstay locks --watch"})
 final class ListLocksCommand extends AdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/coordination/locks");
-        show(answer, () -> table(answer));
+        Object response = client.get("/coordination/locks");
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("lock", "held by", "token", "permits", "waiting");
-        for (Object lock : Json.list(answer, "items")) {
-            List<?> waiting = Json.list(Json.member(lock, "waiting"), "");
-            for (Object one : Json.list(Json.member(lock, "held"), "")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("lock", "held by", "token", "permits", "waiting");
+        for (Object lock : CliJson.list(response, "items")) {
+            List<?> waiting = CliJson.list(CliJson.member(lock, "waiting"), "");
+            for (Object one : CliJson.list(CliJson.member(lock, "held"), "")) {
                 table.row(
-                        Json.member(lock, "name"),
-                        Json.member(one, "data") instanceof String text && !text.isEmpty()
+                        CliJson.member(lock, "name"),
+                        CliJson.member(one, "data") instanceof String text && !text.isEmpty()
                                 ? text
-                                : Json.member(one, "session"),
-                        Json.member(one, "token"),
-                        Json.member(one, "permits"),
+                                : CliJson.member(one, "session"),
+                        CliJson.member(one, "token"),
+                        CliJson.member(one, "permits"),
                         waiting.size());
             }
         }

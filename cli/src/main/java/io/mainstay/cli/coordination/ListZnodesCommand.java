@@ -3,8 +3,8 @@ package io.mainstay.cli.coordination;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ import java.util.List;
         footer = {"  mainstay znode ls", "  mainstay znode ls /services -o json"})
 final class ListZnodesCommand extends AdminCommand {
 
-    @Mixin private Znodes znodes = new Znodes();
+    @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
     @Parameters(arity = "0..1", paramLabel = "PATH", description = "Its path (default: /).")
     private String path = "/";
@@ -31,20 +31,20 @@ final class ListZnodesCommand extends AdminCommand {
     @Override
     protected int run(AdminClient client) {
         List<@Nullable Object> items = new ArrayList<>();
-        znodes.children(client, path, (child, item) -> items.add(item));
+        znodes.forEachChild(client, path, (child, item) -> items.add(item));
         show(items, () -> table(items));
         return ExitCode.OK;
     }
 
-    private static Table table(List<@Nullable Object> items) {
-        Table table = new Table("path", "bytes", "children", "version", "ends with session");
+    private static TextTable table(List<@Nullable Object> items) {
+        TextTable table = new TextTable("path", "bytes", "children", "version", "ends with session");
         for (Object item : items) {
             table.row(
-                    Json.member(item, "path"),
-                    Json.member(item, "bytes"),
-                    Json.member(item, "children"),
-                    Json.member(item, "version"),
-                    Json.member(item, "session"));
+                    CliJson.member(item, "path"),
+                    CliJson.member(item, "bytes"),
+                    CliJson.member(item, "children"),
+                    CliJson.member(item, "version"),
+                    CliJson.member(item, "session"));
         }
         return table;
     }

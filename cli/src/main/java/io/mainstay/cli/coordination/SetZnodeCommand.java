@@ -23,7 +23,7 @@ import java.util.Map;
         })
 final class SetZnodeCommand extends AdminCommand {
 
-    @Mixin private Znodes znodes = new Znodes();
+    @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
     @Parameters(index = "0", paramLabel = "PATH", description = "Its path.")
     private String path = "";
@@ -46,7 +46,7 @@ final class SetZnodeCommand extends AdminCommand {
         body.put("text", text);
         body.put("parents", parents);
         body.put("version", version);
-        done(client.put(znodes.call(path), body), path + " is set");
+        printResult(client.put(znodes.znodePath(path), body), path + " is set");
         return ExitCode.OK;
     }
 }

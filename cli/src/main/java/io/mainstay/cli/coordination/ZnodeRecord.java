@@ -1,6 +1,6 @@
 package io.mainstay.cli.coordination;
 
-import io.mainstay.cli.Json;
+import io.mainstay.cli.CliJson;
 
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +52,8 @@ final class ZnodeRecord {
         return slash <= 0 ? "/" : path.substring(0, slash);
     }
 
-    static boolean isWithin(String path, String top) {
-        return top.equals("/") || path.equals(top) || path.startsWith(top + "/");
+    static boolean isWithin(String path, String rootPath) {
+        return rootPath.equals("/") || path.equals(rootPath) || path.startsWith(rootPath + "/");
     }
 
     int dataLength() {
@@ -61,7 +61,7 @@ final class ZnodeRecord {
     }
 
     /// Whether a server deletes it without a request.
-    boolean expires() {
+    boolean canExpire() {
         return container || ttlMs > 0;
     }
 
@@ -120,35 +120,35 @@ final class ZnodeRecord {
 
     static ZnodeRecord fromJson(@Nullable Object json) {
         ZnodeRecord znode = new ZnodeRecord(text(json, "path"));
-        if (Json.member(json, "base64") instanceof String base64) {
+        if (CliJson.member(json, "base64") instanceof String base64) {
             znode.data = Base64.getDecoder().decode(base64);
         }
         List<Acl> acl = new ArrayList<>();
-        for (Object one : Json.list(json, "access")) {
+        for (Object one : CliJson.list(json, "access")) {
             acl.add(
                     new Acl(
-                            (int) Znodes.number(one, "permissions"),
+                            (int) ZnodeTreeOptions.number(one, "permissions"),
                             text(one, "scheme"),
                             text(one, "id")));
         }
         znode.acl = acl;
-        znode.czxid = Znodes.number(json, "czxid");
-        znode.mzxid = Znodes.number(json, "mzxid");
-        znode.pzxid = Znodes.number(json, "pzxid");
-        znode.ctimeMs = Znodes.number(json, "createdMs");
-        znode.mtimeMs = Znodes.number(json, "changedMs");
-        znode.version = (int) Znodes.number(json, "version");
-        znode.aclVersion = (int) Znodes.number(json, "aclVersion");
-        znode.childrenCreated = (int) Znodes.number(json, "childrenCreated");
-        if (Json.member(json, "session") instanceof String hex) {
+        znode.czxid = ZnodeTreeOptions.number(json, "czxid");
+        znode.mzxid = ZnodeTreeOptions.number(json, "mzxid");
+        znode.pzxid = ZnodeTreeOptions.number(json, "pzxid");
+        znode.ctimeMs = ZnodeTreeOptions.number(json, "createdMs");
+        znode.mtimeMs = ZnodeTreeOptions.number(json, "changedMs");
+        znode.version = (int) ZnodeTreeOptions.number(json, "version");
+        znode.aclVersion = (int) ZnodeTreeOptions.number(json, "aclVersion");
+        znode.childrenCreated = (int) ZnodeTreeOptions.number(json, "childrenCreated");
+        if (CliJson.member(json, "session") instanceof String hex) {
             znode.session = Long.decode(hex);
         }
-        znode.container = Objects.equals(Json.member(json, "container"), true);
-        znode.ttlMs = Znodes.number(json, "ttlMs");
+        znode.container = Objects.equals(CliJson.member(json, "container"), true);
+        znode.ttlMs = ZnodeTreeOptions.number(json, "ttlMs");
         return znode;
     }
 
     private static String text(@Nullable Object json, String name) {
-        return String.valueOf(Json.member(json, name));
+        return String.valueOf(CliJson.member(json, name));
     }
 }

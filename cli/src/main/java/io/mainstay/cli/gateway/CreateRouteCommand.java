@@ -65,8 +65,8 @@ final class CreateRouteCommand extends AdminCommand {
         body.put("predicates", predicates);
         body.put("filters", filters);
         body.put("metadata", metadata);
-        Object answer = client.put("/gateway/routes/" + AdminClient.segment(route), body);
-        done(answer, Changes.sentence(answer));
+        Object response = client.put("/gateway/routes/" + AdminClient.encodeSegment(route), body);
+        printResult(response, RouteChangeSummary.format(response));
         return ExitCode.OK;
     }
 }

@@ -25,8 +25,8 @@ final class DeleteRouteCommand extends AdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This deletes route " + route + ".");
-        Object answer = client.delete("/gateway/routes/" + AdminClient.segment(route));
-        done(answer, Changes.sentence(answer));
+        Object response = client.delete("/gateway/routes/" + AdminClient.encodeSegment(route));
+        printResult(response, RouteChangeSummary.format(response));
         return ExitCode.OK;
     }
 }

@@ -4,8 +4,8 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,46 +53,46 @@ final class ExplainRouteCommand extends AdminCommand {
             }
             fields.put(header.substring(0, colon).strip(), header.substring(colon + 1).strip());
         }
-        Object answer =
+        Object response =
                 client.post(
                         "/gateway/explain",
                         Map.of("method", method, "url", url, "headers", fields));
-        show(answer, () -> table(answer));
-        return "".equals(Json.member(answer, "route")) ? ExitCode.NOT_FOUND : ExitCode.OK;
+        show(response, () -> table(response));
+        return "".equals(CliJson.member(response, "route")) ? ExitCode.NOT_FOUND : ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("request", "");
-        for (Object passed : Json.list(answer, "passedOver")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("request", "");
+        for (Object skipped : CliJson.list(response, "passedOver")) {
             table.row(
-                    "not " + Json.member(passed, "route"),
-                    "lacks " + Json.member(passed, "missing"));
+                    "not " + CliJson.member(skipped, "route"),
+                    "lacks " + CliJson.member(skipped, "missing"));
         }
-        Object route = Json.member(answer, "route");
+        Object route = CliJson.member(response, "route");
         table.row("route", "".equals(route) ? "none fits: 404" : route);
-        if (Json.member(answer, "variables") instanceof Map<?, ?> variables
+        if (CliJson.member(response, "variables") instanceof Map<?, ?> variables
                 && !variables.isEmpty()) {
             table.row("captured", variables);
         }
-        for (Object step : Json.list(answer, "filters")) {
-            List<?> changes = Json.list(step, "changes");
+        for (Object step : CliJson.list(response, "filters")) {
+            List<?> changes = CliJson.list(step, "changes");
             table.row(
-                    Json.member(step, "filter"),
+                    CliJson.member(step, "filter"),
                     changes.isEmpty() ? "changes nothing of the request" : changes.getFirst());
             changes.stream().skip(1).forEach(change -> table.row(" ", change));
         }
         if (!"".equals(route)) {
-            Object target = Json.member(answer, "target");
+            Object target = CliJson.member(response, "target");
             table.row(
                     "".equals(target) ? "answer" : "goes to",
-                    "".equals(target) ? Json.member(answer, "answer") : target);
-            Object longest = Json.member(answer, "longestMs");
+                    "".equals(target) ? CliJson.member(response, "answer") : target);
+            Object maxDurationMs = CliJson.member(response, "longestMs");
             table.row(
                     "takes at most",
-                    longest instanceof Number ms && ms.longValue() > 0
+                    maxDurationMs instanceof Number ms && ms.longValue() > 0
                             ? ms + " ms until the answer begins"
                             : "no bound: set response-timeout");
-            Json.list(answer, "longest").forEach(part -> table.row(" ", part));
+            CliJson.list(response, "longest").forEach(part -> table.row(" ", part));
         }
         return table;
     }

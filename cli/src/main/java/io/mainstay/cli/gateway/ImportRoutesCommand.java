@@ -4,8 +4,8 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -63,46 +63,46 @@ final class ImportRoutesCommand extends AdminCommand {
     protected int run(AdminClient client) {
         byte[] bytes = read();
         StringBuilder path =
-                new StringBuilder("/gateway/import?file=" + AdminClient.segment(file.toString()));
-        values(bytes)
+                new StringBuilder("/gateway/import?file=" + AdminClient.encodeSegment(file.toString()));
+        resolvePlaceholders(bytes)
                 .forEach(
                         (name, value) ->
                                 path.append("&set=")
-                                        .append(AdminClient.segment(name + "=" + value)));
+                                        .append(AdminClient.encodeSegment(name + "=" + value)));
         path.append(add ? "&add=true" : "");
-        Object tried = client.postBytes(path + "&dryRun=true", bytes);
-        List<?> problems = Json.list(tried, "problems");
-        if (!quiet()) {
-            Json.list(tried, "notes").forEach(note -> err().println(Table.text(note)));
+        Object dryRunResult = client.postBytes(path + "&dryRun=true", bytes);
+        List<?> problems = CliJson.list(dryRunResult, "problems");
+        if (!isQuiet()) {
+            CliJson.list(dryRunResult, "notes").forEach(note -> err().println(TextTable.text(note)));
         }
         if (!problems.isEmpty()) {
-            List<String> sentences = new ArrayList<>();
-            problems.forEach(problem -> sentences.add(Table.text(problem)));
-            sentences.add("nothing was changed");
-            throw new CliException(ExitCode.FAILED, String.join("\n", sentences));
+            List<String> messages = new ArrayList<>();
+            problems.forEach(problem -> messages.add(TextTable.text(problem)));
+            messages.add("nothing was changed");
+            throw new CliException(ExitCode.FAILED, String.join("\n", messages));
         }
-        rejectUnreadSiblings(Json.list(tried, "profiles"));
+        rejectUnreadSiblings(CliJson.list(dryRunResult, "profiles"));
         if (dryRun) {
-            done(tried, Changes.routes(tried) + " can be used");
+            printResult(dryRunResult, RouteChangeSummary.routeCount(dryRunResult) + " can be used");
             return ExitCode.OK;
         }
-        Object answer = client.postBytes(path.toString(), bytes);
-        done(answer, Changes.sentence(answer));
+        Object response = client.postBytes(path.toString(), bytes);
+        printResult(response, RouteChangeSummary.format(response));
         return ExitCode.OK;
     }
 
     /// Spring would also read `application-live.yml` for the profile `live`, and
     /// `application.properties` beside `application.yml`; the node gets one file.
-    private void rejectUnreadSiblings(List<?> active) {
-        String own = String.valueOf(file.getFileName());
-        String base = own.replaceFirst("\\.[^.]*$", "");
+    private void rejectUnreadSiblings(List<?> activeProfiles) {
+        String ownName = String.valueOf(file.getFileName());
+        String base = ownName.replaceFirst("\\.[^.]*$", "");
         List<String> names =
                 new ArrayList<>(base.equals("application") ? List.of(base) : List.of());
-        active.forEach(profile -> names.add(base + "-" + profile));
+        activeProfiles.forEach(profile -> names.add(base + "-" + profile));
         for (String other : names) {
             for (String extension : List.of(".yml", ".yaml", ".properties")) {
                 String name = other + extension;
-                if (!name.equals(own)
+                if (!name.equals(ownName)
                         && name.matches("[\\w.-]+")
                         && Files.exists(file.resolveSibling(name))) {
                     throw new CliException(
@@ -115,7 +115,7 @@ final class ImportRoutesCommand extends AdminCommand {
     }
 
     /// Only those of the environment that the file names.
-    private Map<String, String> values(byte[] bytes) {
+    private Map<String, String> resolvePlaceholders(byte[] bytes) {
         Map<String, String> values = new TreeMap<>();
         String text =
                 new String(bytes, java.nio.charset.StandardCharsets.ISO_8859_1).replace("\0", "");

@@ -3,9 +3,9 @@ package io.mainstay.cli.gateway;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,18 +21,18 @@ import picocli.CommandLine.Mixin;
         footer = {"  mainstay route list", "  mainstay route list --watch"})
 final class ListRoutesCommand extends AdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/gateway/routes");
-        show(answer, () -> table(answer));
+        Object response = client.get("/gateway/routes");
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table =
-                new Table(
+    private static TextTable table(@Nullable Object response) {
+        TextTable table =
+                new TextTable(
                         "route",
                         "uri",
                         "predicates",
@@ -41,16 +41,16 @@ final class ListRoutesCommand extends AdminCommand {
                         "5xx",
                         "median ms",
                         "p99 ms");
-        for (Object item : Json.list(answer, "items")) {
+        for (Object item : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(item, "id"),
-                    Json.member(item, "uri"),
-                    Json.member(item, "predicates"),
-                    Json.member(item, "requests"),
-                    Json.member(item, "clientErrors"),
-                    Json.member(item, "serverErrors"),
-                    Json.member(item, "medianMs"),
-                    Json.member(item, "p99Ms"));
+                    CliJson.member(item, "id"),
+                    CliJson.member(item, "uri"),
+                    CliJson.member(item, "predicates"),
+                    CliJson.member(item, "requests"),
+                    CliJson.member(item, "clientErrors"),
+                    CliJson.member(item, "serverErrors"),
+                    CliJson.member(item, "medianMs"),
+                    CliJson.member(item, "p99Ms"));
         }
         return table;
     }

@@ -21,8 +21,8 @@ final class RollbackRoutesCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.post("/gateway/versions/" + revision, null);
-        done(answer, Changes.sentence(answer));
+        Object response = client.post("/gateway/versions/" + revision, null);
+        printResult(response, RouteChangeSummary.format(response));
         return ExitCode.OK;
     }
 }

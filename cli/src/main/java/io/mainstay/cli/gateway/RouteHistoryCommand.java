@@ -3,10 +3,10 @@ package io.mainstay.cli.gateway;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Moment;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TimestampFormatter;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,26 +21,26 @@ import picocli.CommandLine.Mixin;
         footer = {"  mainstay route history"})
 final class RouteHistoryCommand extends AdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/gateway/versions");
-        show(answer, () -> table(answer));
+        Object response = client.get("/gateway/versions");
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("revision", "at", "by", "change", "routes");
-        for (Object item : Json.list(answer, "items")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("revision", "at", "by", "change", "routes");
+        for (Object item : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(item, "revision"),
-                    Json.member(item, "atMs") instanceof Number ms
-                            ? Moment.shown(ms.longValue())
+                    CliJson.member(item, "revision"),
+                    CliJson.member(item, "atMs") instanceof Number ms
+                            ? TimestampFormatter.format(ms.longValue())
                             : null,
-                    Json.member(item, "by"),
-                    Json.member(item, "what"),
-                    Json.member(item, "routes"));
+                    CliJson.member(item, "by"),
+                    CliJson.member(item, "what"),
+                    CliJson.member(item, "routes"));
         }
         return table;
     }

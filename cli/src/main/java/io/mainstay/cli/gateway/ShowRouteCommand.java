@@ -3,7 +3,7 @@ package io.mainstay.cli.gateway;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -22,8 +22,8 @@ final class ShowRouteCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/gateway/routes/" + AdminClient.segment(route));
-        show(answer, () -> new Table("field", "value").flat("", answer));
+        Object response = client.get("/gateway/routes/" + AdminClient.encodeSegment(route));
+        show(response, () -> new TextTable("field", "value").addFlattened("", response));
         return ExitCode.OK;
     }
 }

@@ -3,9 +3,9 @@ package io.mainstay.cli.job;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,26 +20,26 @@ import picocli.CommandLine.Mixin;
         footer = {"  mainstay job list"})
 final class ListJobsCommand extends AdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/jobs");
-        show(answer, () -> table(answer));
+        Object response = client.get("/jobs");
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("name", "when", "zone", "calls", "next", "last", "transaction");
-        for (Object item : Json.list(answer, "items")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("name", "when", "zone", "calls", "next", "last", "transaction");
+        for (Object item : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(item, "name"),
-                    Json.member(item, "schedule"),
-                    Json.member(item, "zone"),
-                    Json.member(item, "target"),
-                    Json.member(item, "next"),
-                    Json.member(item, "last"),
-                    Json.member(item, "lastTransaction"));
+                    CliJson.member(item, "name"),
+                    CliJson.member(item, "schedule"),
+                    CliJson.member(item, "zone"),
+                    CliJson.member(item, "target"),
+                    CliJson.member(item, "next"),
+                    CliJson.member(item, "last"),
+                    CliJson.member(item, "lastTransaction"));
         }
         return table;
     }

@@ -20,7 +20,7 @@ final class RemoveJobCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        done(client.delete("/jobs/" + AdminClient.segment(name)), "job " + name + " is gone");
+        printResult(client.delete("/jobs/" + AdminClient.encodeSegment(name)), "job " + name + " is gone");
         return ExitCode.OK;
     }
 }

@@ -57,7 +57,7 @@ final class SetJobCommand extends AdminCommand {
         body.put("zone", zone);
         body.put("target", target);
         body.put("payload", payload);
-        done(client.put("/jobs/" + AdminClient.segment(name), body), "job " + name + " is set");
+        printResult(client.put("/jobs/" + AdminClient.encodeSegment(name), body), "job " + name + " is set");
         return ExitCode.OK;
     }
 }

@@ -42,8 +42,8 @@ final class CreateTopicCommand extends AdminCommand {
             body.put("partitions", partitions);
         }
         body.put("settings", settings);
-        done(
-                client.put("/messaging/topics/" + AdminClient.segment(name), body),
+        printResult(
+                client.put("/messaging/topics/" + AdminClient.encodeSegment(name), body),
                 "topic " + name + " is there");
         return ExitCode.OK;
     }

@@ -25,8 +25,8 @@ final class DeleteTopicCommand extends AdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This deletes topic " + name + " with all its records.");
-        done(
-                client.delete("/messaging/topics/" + AdminClient.segment(name)),
+        printResult(
+                client.delete("/messaging/topics/" + AdminClient.encodeSegment(name)),
                 "deleted topic " + name);
         return ExitCode.OK;
     }

@@ -3,9 +3,9 @@ package io.mainstay.cli.log;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,23 +20,23 @@ import picocli.CommandLine.Mixin;
         footer = {"  mainstay topic list --watch"})
 final class ListTopicsCommand extends AdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/messaging/topics");
-        show(answer, () -> table(answer));
+        Object response = client.get("/messaging/topics");
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("topic", "partitions", "records", "bytes");
-        for (Object item : Json.list(answer, "items")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("topic", "partitions", "records", "bytes");
+        for (Object item : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(item, "name"),
-                    Json.member(item, "partitions"),
-                    Json.member(item, "records"),
-                    Json.member(item, "bytes"));
+                    CliJson.member(item, "name"),
+                    CliJson.member(item, "partitions"),
+                    CliJson.member(item, "records"),
+                    CliJson.member(item, "bytes"));
         }
         return table;
     }

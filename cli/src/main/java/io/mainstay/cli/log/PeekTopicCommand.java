@@ -3,8 +3,8 @@ package io.mainstay.cli.log;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,30 +53,30 @@ final class PeekTopicCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer =
+        Object response =
                 client.get(
                         "/messaging/topics/%s/partitions/%d/records?from=%s&key=%s&count=%d"
                                 .formatted(
-                                        AdminClient.segment(name),
+                                        AdminClient.encodeSegment(name),
                                         partition,
-                                        AdminClient.segment(from),
-                                        AdminClient.segment(key),
+                                        AdminClient.encodeSegment(from),
+                                        AdminClient.encodeSegment(key),
                                         count));
-        show(answer, () -> table(answer));
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("offset", "time", "key", "bytes", "payload");
-        for (Object record : Json.list(answer, "items")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("offset", "time", "key", "bytes", "payload");
+        for (Object record : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(record, "offset"),
-                    Json.member(record, "timeMs") instanceof Number ms
+                    CliJson.member(record, "offset"),
+                    CliJson.member(record, "timeMs") instanceof Number ms
                             ? Instant.ofEpochMilli(ms.longValue())
                             : null,
-                    Json.member(record, "key"),
-                    Json.member(record, "bytes"),
-                    Json.member(record, "payload"));
+                    CliJson.member(record, "key"),
+                    CliJson.member(record, "bytes"),
+                    CliJson.member(record, "payload"));
         }
         return table;
     }

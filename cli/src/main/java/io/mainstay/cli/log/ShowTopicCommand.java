@@ -3,8 +3,8 @@ package io.mainstay.cli.log;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,19 +24,19 @@ final class ShowTopicCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/messaging/topics/" + AdminClient.segment(name));
-        show(answer, () -> table(answer));
+        Object response = client.get("/messaging/topics/" + AdminClient.encodeSegment(name));
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("partition", "start", "end", "bytes");
-        for (Object item : Json.list(answer, "partitions")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("partition", "start", "end", "bytes");
+        for (Object item : CliJson.list(response, "partitions")) {
             table.row(
-                    Json.member(item, "partition"),
-                    Json.member(item, "start"),
-                    Json.member(item, "end"),
-                    Json.member(item, "bytes"));
+                    CliJson.member(item, "partition"),
+                    CliJson.member(item, "start"),
+                    CliJson.member(item, "end"),
+                    CliJson.member(item, "bytes"));
         }
         return table;
     }

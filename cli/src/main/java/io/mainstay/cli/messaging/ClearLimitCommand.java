@@ -10,13 +10,13 @@ import picocli.CommandLine.Mixin;
 /// `mainstay user limit clear` and `mainstay vhost limit clear`
 abstract class ClearLimitCommand extends AdminCommand {
 
-    abstract LimitName which();
+    abstract LimitTarget target();
 
     @Override
     protected int run(AdminClient client) {
-        LimitName which = which();
-        Object answer = client.delete(which.path());
-        done(answer, which.name() + " has no limit " + which.limit() + " any more");
+        LimitTarget target = target();
+        Object response = client.delete(target.path());
+        printResult(response, target.name() + " has no limit " + target.limit() + " any more");
         return ExitCode.OK;
     }
 
@@ -26,11 +26,11 @@ abstract class ClearLimitCommand extends AdminCommand {
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay user limit clear orders-service max-channels --user root"})
     static final class OfUser extends ClearLimitCommand {
-        @Mixin private final LimitName.OfUser which = new LimitName.OfUser();
+        @Mixin private final LimitTarget.OfUser target = new LimitTarget.OfUser();
 
         @Override
-        LimitName which() {
-            return which;
+        LimitTarget target() {
+            return target;
         }
     }
 
@@ -40,11 +40,11 @@ abstract class ClearLimitCommand extends AdminCommand {
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay vhost limit clear shop max-queues --user root"})
     static final class OfVhost extends ClearLimitCommand {
-        @Mixin private final LimitName.OfVhost which = new LimitName.OfVhost();
+        @Mixin private final LimitTarget.OfVhost target = new LimitTarget.OfVhost();
 
         @Override
-        LimitName which() {
-            return which;
+        LimitTarget target() {
+            return target;
         }
     }
 }

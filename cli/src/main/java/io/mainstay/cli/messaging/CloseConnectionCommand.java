@@ -3,7 +3,7 @@ package io.mainstay.cli.messaging;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,18 +41,18 @@ final class CloseConnectionCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        String what =
+        String target =
                 (channel == 0 ? "connection " : "channel " + channel + " of connection ")
-                        + Table.text(id);
-        confirm(yes, "This closes " + what + ".");
-        Object answer =
+                        + TextTable.text(id);
+        confirm(yes, "This closes " + target + ".");
+        Object response =
                 client.delete(
                         "/messaging/connections/"
-                                + AdminClient.segment(id)
+                                + AdminClient.encodeSegment(id)
                                 + (channel == 0 ? "" : "/channels/" + channel)
                                 + "?reason="
-                                + AdminClient.segment(reason));
-        done(answer, "closed " + what);
+                                + AdminClient.encodeSegment(reason));
+        printResult(response, "closed " + target);
         return ExitCode.OK;
     }
 }

@@ -26,8 +26,8 @@ final class ConsumeCommand extends MessagingAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.delete(path("queues", queue, "messages") + "&count=" + count);
-        show(answer, () -> Messages.table(answer));
+        Object response = client.delete(path("queues", queue, "messages") + "&count=" + count);
+        show(response, () -> MessageTable.of(response));
         return ExitCode.OK;
     }
 }

@@ -46,8 +46,8 @@ final class CreateBindingCommand extends MessagingAdminCommand {
         body.put("destination", destination);
         body.put("toExchange", toExchange);
         body.put("routingKey", key);
-        body.put("arguments", typed(arguments));
-        done(
+        body.put("arguments", parseValues(arguments));
+        printResult(
                 client.post(path("bindings"), body),
                 "%s gets what %s routes with the key '%s'".formatted(destination, source, key));
         return ExitCode.OK;

@@ -51,8 +51,8 @@ final class CreateExchangeCommand extends MessagingAdminCommand {
         body.put("durable", !transientExchange);
         body.put("autoDelete", autoDelete);
         body.put("internal", internal);
-        body.put("arguments", typed(arguments));
-        done(client.put(path("exchanges", exchange), body), "exchange " + exchange + " is there");
+        body.put("arguments", parseValues(arguments));
+        printResult(client.put(path("exchanges", exchange), body), "exchange " + exchange + " is there");
         return ExitCode.OK;
     }
 }

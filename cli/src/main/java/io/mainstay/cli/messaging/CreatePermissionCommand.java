@@ -40,7 +40,7 @@ final class CreatePermissionCommand extends MessagingAdminCommand {
         body.put("configure", configure);
         body.put("write", write);
         body.put("read", read);
-        done(
+        printResult(
                 client.put(path("permissions", user), body),
                 "the permission of " + user + " is there");
         return ExitCode.OK;

@@ -56,11 +56,11 @@ final class CreatePolicyCommand extends MessagingAdminCommand {
     protected int run(AdminClient client) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("pattern", pattern);
-        body.put("definition", typed(definition));
+        body.put("definition", parseValues(definition));
         body.put("applyTo", applyTo);
         body.put("priority", priority);
         body.put("operator", operator);
-        done(client.put(path("policies", policy), body), "policy " + policy + " is there");
+        printResult(client.put(path("policies", policy), body), "policy " + policy + " is there");
         return ExitCode.OK;
     }
 }

@@ -48,14 +48,14 @@ final class CreateQueueCommand extends MessagingAdminCommand {
     @Override
     protected int run(AdminClient client) {
         Map<String, Object> body = new LinkedHashMap<>();
-        Map<String, Object> all = new LinkedHashMap<>(typed(arguments));
+        Map<String, Object> all = new LinkedHashMap<>(parseValues(arguments));
         if (type != null) {
             all.put("x-queue-type", type);
         }
         body.put("durable", !transientQueue);
         body.put("autoDelete", autoDelete);
         body.put("arguments", all);
-        done(client.put(path("queues", queue), body), "queue " + queue + " is there");
+        printResult(client.put(path("queues", queue), body), "queue " + queue + " is there");
         return ExitCode.OK;
     }
 }

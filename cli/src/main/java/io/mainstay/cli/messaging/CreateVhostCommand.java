@@ -39,8 +39,8 @@ final class CreateVhostCommand extends MessagingAdminCommand {
         if (queueType != null) {
             body.put("defaultQueueType", queueType);
         }
-        Object answer = client.put("/messaging/vhosts/" + AdminClient.segment(name), body);
-        done(answer, "virtual host " + name + " is there");
+        Object response = client.put("/messaging/vhosts/" + AdminClient.encodeSegment(name), body);
+        printResult(response, "virtual host " + name + " is there");
         return ExitCode.OK;
     }
 }

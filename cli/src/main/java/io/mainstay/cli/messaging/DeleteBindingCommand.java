@@ -46,8 +46,8 @@ final class DeleteBindingCommand extends MessagingAdminCommand {
         body.put("destination", destination);
         body.put("toExchange", toExchange);
         body.put("routingKey", key);
-        body.put("arguments", typed(arguments));
-        done(
+        body.put("arguments", parseValues(arguments));
+        printResult(
                 client.post(path("bindings/remove"), body),
                 "%s gets nothing more from %s with the key '%s'"
                         .formatted(destination, source, key));

@@ -27,7 +27,7 @@ final class DeleteExchangeCommand extends MessagingAdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This deletes exchange " + exchange + ".");
-        done(
+        printResult(
                 client.delete(path("exchanges", exchange) + "&ifUnused=" + ifUnused),
                 "deleted exchange " + exchange);
         return ExitCode.OK;

@@ -24,7 +24,7 @@ final class DeletePermissionCommand extends MessagingAdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This deletes the permission of " + user + ".");
-        done(client.delete(path("permissions", user)), "deleted the permission of " + user);
+        printResult(client.delete(path("permissions", user)), "deleted the permission of " + user);
         return ExitCode.OK;
     }
 }

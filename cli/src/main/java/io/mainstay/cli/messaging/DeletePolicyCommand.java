@@ -27,7 +27,7 @@ final class DeletePolicyCommand extends MessagingAdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This deletes policy " + policy + ".");
-        done(
+        printResult(
                 client.delete(path("policies", policy) + "&operator=" + operator),
                 "deleted policy " + policy);
         return ExitCode.OK;

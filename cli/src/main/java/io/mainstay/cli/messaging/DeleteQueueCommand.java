@@ -30,7 +30,7 @@ final class DeleteQueueCommand extends MessagingAdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This deletes queue " + queue + " and its messages.");
-        done(
+        printResult(
                 client.delete(
                         path("queues", queue) + "&ifEmpty=" + ifEmpty + "&ifUnused=" + ifUnused),
                 "deleted queue " + queue);

@@ -24,8 +24,8 @@ final class DeleteVhostCommand extends MessagingAdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This deletes virtual host " + name + " with all its queues and messages.");
-        done(
-                client.delete("/messaging/vhosts/" + AdminClient.segment(name)),
+        printResult(
+                client.delete("/messaging/vhosts/" + AdminClient.encodeSegment(name)),
                 "deleted virtual host " + name);
         return ExitCode.OK;
     }

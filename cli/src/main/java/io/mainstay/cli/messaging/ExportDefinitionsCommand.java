@@ -3,7 +3,7 @@ package io.mainstay.cli.messaging;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
+import io.mainstay.cli.CliJson;
 
 import picocli.CommandLine.Command;
 
@@ -18,7 +18,7 @@ final class ExportDefinitionsCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        out().println(Json.write(client.get("/messaging/definitions")));
+        out().println(CliJson.write(client.get("/messaging/definitions")));
         out().flush();
         return ExitCode.OK;
     }

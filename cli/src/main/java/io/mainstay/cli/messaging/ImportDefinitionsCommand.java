@@ -3,9 +3,9 @@ package io.mainstay.cli.messaging;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.JsonFile;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.JsonFileReader;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,33 +33,33 @@ final class ImportDefinitionsCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer =
+        Object response =
                 client.post(
                         "/messaging/definitions",
-                        JsonFile.read(
+                        JsonFileReader.read(
                                 file, System.in, "give it what RabbitMQ or this node exported"));
         show(
-                answer,
+                response,
                 () -> {
-                    Table table = new Table("definitions", "");
-                    table.row("taken in", taken(answer));
-                    Json.list(answer, "leftOut").forEach(text -> table.row("left out", text));
-                    Json.list(answer, "refused").forEach(text -> table.row("refused", text));
+                    TextTable table = new TextTable("definitions", "");
+                    table.row("taken in", importedCount(response));
+                    CliJson.list(response, "leftOut").forEach(text -> table.row("left out", text));
+                    CliJson.list(response, "refused").forEach(text -> table.row("refused", text));
                     return table;
                 });
-        if (!quiet() && !Json.list(answer, "closed").isEmpty()) {
+        if (!isQuiet() && !CliJson.list(response, "closed").isEmpty()) {
             err().println(
                             "mainstay: There are users from now on, who alone may use "
-                                    + Table.text(Json.member(answer, "closed")).replace(",", ", ")
+                                    + TextTable.text(CliJson.member(response, "closed")).replace(",", ", ")
                                     + ": everybody else is refused there until they send credentials. Yours are guest and guest, unless the file has others for guest.");
         }
-        return Json.list(answer, "refused").isEmpty() ? ExitCode.OK : ExitCode.CONFLICT;
+        return CliJson.list(response, "refused").isEmpty() ? ExitCode.OK : ExitCode.CONFLICT;
     }
 
-    private static Object taken(@Nullable Object answer) {
-        int refused = Json.list(answer, "refused").size();
-        return Json.member(answer, "items") instanceof Number items
-                ? items.longValue() - refused
+    private static Object importedCount(@Nullable Object response) {
+        int rejected = CliJson.list(response, "refused").size();
+        return CliJson.member(response, "items") instanceof Number items
+                ? items.longValue() - rejected
                 : 0;
     }
 }

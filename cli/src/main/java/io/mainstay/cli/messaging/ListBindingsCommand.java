@@ -2,9 +2,9 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,23 +20,23 @@ import picocli.CommandLine.Mixin;
         footer = {"  mainstay binding list"})
 final class ListBindingsCommand extends MessagingAdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get(path("bindings"));
-        show(answer, () -> table(answer));
+        Object response = client.get(path("bindings"));
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("source", "destination", "to exchange", "routing key");
-        for (Object item : Json.list(answer, "items")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("source", "destination", "to exchange", "routing key");
+        for (Object item : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(item, "source"),
-                    Json.member(item, "destination"),
-                    Json.member(item, "toExchange"),
-                    Json.member(item, "routingKey"));
+                    CliJson.member(item, "source"),
+                    CliJson.member(item, "destination"),
+                    CliJson.member(item, "toExchange"),
+                    CliJson.member(item, "routingKey"));
         }
         return table;
     }

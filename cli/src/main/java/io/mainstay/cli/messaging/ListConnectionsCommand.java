@@ -3,9 +3,9 @@ package io.mainstay.cli.messaging;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         footer = {"  mainstay connection list", "  mainstay connection list --find payment"})
 final class ListConnectionsCommand extends AdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Option(
             names = "--find",
@@ -31,23 +31,23 @@ final class ListConnectionsCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/messaging/connections?name=" + AdminClient.segment(find));
-        show(answer, () -> table(answer));
+        Object response = client.get("/messaging/connections?name=" + AdminClient.encodeSegment(find));
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table =
-                new Table("id", "client", "address", "user", "virtual host", "state", "channels");
-        for (Object item : Json.list(answer, "items")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table =
+                new TextTable("id", "client", "address", "user", "virtual host", "state", "channels");
+        for (Object item : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(item, "id"),
-                    Json.member(item, "client"),
-                    Json.member(item, "name"),
-                    Json.member(item, "user"),
-                    Json.member(item, "vhost"),
-                    Json.member(item, "state"),
-                    Json.member(item, "channels"));
+                    CliJson.member(item, "id"),
+                    CliJson.member(item, "client"),
+                    CliJson.member(item, "name"),
+                    CliJson.member(item, "user"),
+                    CliJson.member(item, "vhost"),
+                    CliJson.member(item, "state"),
+                    CliJson.member(item, "channels"));
         }
         return table;
     }

@@ -2,9 +2,9 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,24 +19,24 @@ import picocli.CommandLine.Mixin;
         footer = {"  mainstay exchange list"})
 final class ListExchangesCommand extends MessagingAdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get(path("exchanges"));
-        show(answer, () -> table(answer));
+        Object response = client.get(path("exchanges"));
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("exchange", "type", "durable", "internal", "alternate");
-        for (Object item : Json.list(answer, "items")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("exchange", "type", "durable", "internal", "alternate");
+        for (Object item : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(item, "name"),
-                    Json.member(item, "type"),
-                    Json.member(item, "durable"),
-                    Json.member(item, "internal"),
-                    Json.member(item, "alternate"));
+                    CliJson.member(item, "name"),
+                    CliJson.member(item, "type"),
+                    CliJson.member(item, "durable"),
+                    CliJson.member(item, "internal"),
+                    CliJson.member(item, "alternate"));
         }
         return table;
     }

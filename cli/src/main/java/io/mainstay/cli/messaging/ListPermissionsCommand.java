@@ -2,9 +2,9 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,24 +19,24 @@ import picocli.CommandLine.Mixin;
         footer = {"  mainstay permission list --user root"})
 final class ListPermissionsCommand extends MessagingAdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/messaging/permissions");
-        show(answer, () -> table(answer));
+        Object response = client.get("/messaging/permissions");
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    static Table table(@Nullable Object answer) {
-        Table table = new Table("user", "virtual host", "configure", "write", "read");
-        for (Object item : Json.list(answer, "items")) {
+    static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("user", "virtual host", "configure", "write", "read");
+        for (Object item : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(item, "user"),
-                    Json.member(item, "vhost"),
-                    Json.member(item, "configure"),
-                    Json.member(item, "write"),
-                    Json.member(item, "read"));
+                    CliJson.member(item, "user"),
+                    CliJson.member(item, "vhost"),
+                    CliJson.member(item, "configure"),
+                    CliJson.member(item, "write"),
+                    CliJson.member(item, "read"));
         }
         return table;
     }

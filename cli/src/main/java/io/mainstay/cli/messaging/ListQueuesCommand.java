@@ -2,9 +2,9 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
         })
 final class ListQueuesCommand extends MessagingAdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Option(
             names = "--find",
@@ -44,15 +44,15 @@ final class ListQueuesCommand extends MessagingAdminCommand {
         // Figures are asked for with the highest first.
         String order =
                 sort.isEmpty() ? "" : "&sort=" + sort + "&reverse=" + !sort.matches("name|type");
-        String named = find.isEmpty() ? "" : "&name=" + AdminClient.segment(find);
-        Object answer = client.get(path("queues") + named + order);
-        show(answer, () -> table(answer));
+        String nameFilter = find.isEmpty() ? "" : "&name=" + AdminClient.encodeSegment(find);
+        Object response = client.get(path("queues") + nameFilter + order);
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table =
-                new Table(
+    private static TextTable table(@Nullable Object response) {
+        TextTable table =
+                new TextTable(
                         "queue",
                         "type",
                         "state",
@@ -61,16 +61,16 @@ final class ListQueuesCommand extends MessagingAdminCommand {
                         "bytes",
                         "consumers",
                         "policy");
-        for (Object item : Json.list(answer, "items")) {
+        for (Object item : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(item, "name"),
-                    Json.member(item, "type"),
-                    Json.member(item, "state"),
-                    Json.member(item, "ready"),
-                    Json.member(item, "unacked"),
-                    Json.member(item, "bytes"),
-                    Json.member(item, "consumers"),
-                    Json.member(item, "policy"));
+                    CliJson.member(item, "name"),
+                    CliJson.member(item, "type"),
+                    CliJson.member(item, "state"),
+                    CliJson.member(item, "ready"),
+                    CliJson.member(item, "unacked"),
+                    CliJson.member(item, "bytes"),
+                    CliJson.member(item, "consumers"),
+                    CliJson.member(item, "policy"));
         }
         return table;
     }

@@ -16,8 +16,8 @@ final class ListUserLimitsCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get(Limits.OF_USERS);
-        show(answer, () -> Limits.table(answer, "user", "user"));
+        Object response = client.get(LimitCommandSupport.USER_LIMITS_PATH);
+        show(response, () -> LimitCommandSupport.table(response, "user", "user"));
         return ExitCode.OK;
     }
 }

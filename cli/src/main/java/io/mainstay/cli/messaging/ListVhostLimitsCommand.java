@@ -16,8 +16,8 @@ final class ListVhostLimitsCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get(Limits.OF_VHOSTS);
-        show(answer, () -> Limits.table(answer, "vhost", "virtual host"));
+        Object response = client.get(LimitCommandSupport.VHOST_LIMITS_PATH);
+        show(response, () -> LimitCommandSupport.table(response, "vhost", "virtual host"));
         return ExitCode.OK;
     }
 }

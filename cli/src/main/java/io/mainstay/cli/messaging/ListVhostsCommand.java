@@ -2,9 +2,9 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,23 +19,23 @@ import picocli.CommandLine.Mixin;
         footer = {"  mainstay vhost list"})
 final class ListVhostsCommand extends MessagingAdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/messaging/vhosts");
-        show(answer, () -> table(answer));
+        Object response = client.get("/messaging/vhosts");
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("virtual host", "description", "queues", "exchanges");
-        for (Object item : Json.list(answer, "items")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("virtual host", "description", "queues", "exchanges");
+        for (Object item : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(item, "name"),
-                    Json.member(item, "description"),
-                    Json.member(item, "queues"),
-                    Json.member(item, "exchanges"));
+                    CliJson.member(item, "name"),
+                    CliJson.member(item, "description"),
+                    CliJson.member(item, "queues"),
+                    CliJson.member(item, "exchanges"));
         }
         return table;
     }

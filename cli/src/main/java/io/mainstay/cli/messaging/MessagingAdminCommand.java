@@ -14,8 +14,8 @@ abstract class MessagingAdminCommand extends AdminCommand {
     private String vhost = "/";
 
     @Override
-    protected final String scope() {
-        return "?vhost=" + AdminClient.segment(vhost);
+    protected final String scopeQuery() {
+        return "?vhost=" + AdminClient.encodeSegment(vhost);
     }
 
     @Override
@@ -25,7 +25,7 @@ abstract class MessagingAdminCommand extends AdminCommand {
 
     /// All of a kind, or a call that has no name.
     final String path(String kind) {
-        return "/messaging/" + kind + "?vhost=" + AdminClient.segment(vhost);
+        return "/messaging/" + kind + "?vhost=" + AdminClient.encodeSegment(vhost);
     }
 
     /// One of a kind by its name.
@@ -33,25 +33,25 @@ abstract class MessagingAdminCommand extends AdminCommand {
         return "/messaging/"
                 + kind
                 + "/"
-                + AdminClient.segment(name)
+                + AdminClient.encodeSegment(name)
                 + "?vhost="
-                + AdminClient.segment(vhost);
+                + AdminClient.encodeSegment(vhost);
     }
 
     /// Something below one of a kind.
-    final String path(String kind, String name, String below) {
+    final String path(String kind, String name, String subresource) {
         return "/messaging/"
                 + kind
                 + "/"
-                + AdminClient.segment(name)
+                + AdminClient.encodeSegment(name)
                 + "/"
-                + below
+                + subresource
                 + "?vhost="
-                + AdminClient.segment(vhost);
+                + AdminClient.encodeSegment(vhost);
     }
 
     /// Values as they were typed, with the types that they look like.
-    static Map<String, Object> typed(Map<String, String> texts) {
-        return TypedValue.of(texts);
+    static Map<String, Object> parseValues(Map<String, String> texts) {
+        return ArgumentValueParser.parse(texts);
     }
 }

@@ -14,17 +14,17 @@ public final class MessagingCommands {
     }
 
     public static CommandTree addTo(CommandTree tree) {
-        return tree.add("queue", QueueCommand::new)
-                .add("exchange", ExchangeCommand::new)
-                .add("binding", BindingCommand::new)
-                .add("vhost", VhostCommand::new)
-                .add("policy", PolicyCommand::new)
-                .add("permission", PermissionCommand::new)
-                .add("definitions", DefinitionsCommand::new)
+        return tree.add("queue", QueueCli::new)
+                .add("exchange", ExchangeCli::new)
+                .add("binding", BindingCli::new)
+                .add("vhost", VhostCli::new)
+                .add("policy", PolicyCli::new)
+                .add("permission", PermissionCli::new)
+                .add("definitions", DefinitionsCli::new)
                 .add("publish", PublishCommand::new)
-                .add("peek", PeekCommand::new)
+                .add("peek", PeekQueueCommand::new)
                 .add("consume", ConsumeCommand::new)
                 .add("tail", TailCommand::new)
-                .add("connection", ConnectionCommand::new);
+                .add("connection", ConnectionCli::new);
     }
 }

@@ -3,8 +3,8 @@ package io.mainstay.cli.messaging;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ import java.util.Map;
 final class MoveMessagesCommand extends MessagingAdminCommand {
 
     /// What the node moves in one call at most.
-    private static final long AT_ONCE = 10_000;
+    private static final long MAX_BATCH_SIZE = 10_000;
 
     @Parameters(index = "0", paramLabel = "QUEUE", description = "Where messages are.")
     private String queue = "";
@@ -48,44 +48,44 @@ final class MoveMessagesCommand extends MessagingAdminCommand {
         if (limit < 1) {
             throw new CliException(ExitCode.USAGE, "--limit is " + limit + ", allowed: 1 and up");
         }
-        long left = limit;
+        long remaining = limit;
         long moved = 0;
-        String stopped = "";
-        while (left > 0 && stopped.isEmpty()) {
-            Object answer = client.post(path("queues", queue, "move"), body(left));
-            long part = number(answer, "moved");
+        String stopReason = "";
+        while (remaining > 0 && stopReason.isEmpty()) {
+            Object response = client.post(path("queues", queue, "move"), body(remaining));
+            long batchMoved = number(response, "moved");
             // Bounded by what the first call found: what comes in meanwhile, or back, is not moved.
-            left = (moved == 0 ? Math.min(left, number(answer, "ready")) : left) - part;
-            moved += part;
-            stopped = String.valueOf(Json.member(answer, "stopped"));
-            if (part == 0) {
+            remaining = (moved == 0 ? Math.min(remaining, number(response, "ready")) : remaining) - batchMoved;
+            moved += batchMoved;
+            stopReason = String.valueOf(CliJson.member(response, "stopped"));
+            if (batchMoved == 0) {
                 break;
             }
         }
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("moved", moved);
-        result.put("stopped", stopped);
-        done(
+        result.put("stopped", stopReason);
+        printResult(
                 result,
                 "moved %d messages of %s to %s%s"
                         .formatted(
                                 moved,
-                                Table.text(queue),
-                                Table.text(target),
-                                stopped.isEmpty()
+                                TextTable.text(queue),
+                                TextTable.text(target),
+                                stopReason.isEmpty()
                                         ? ""
-                                        : ", then it ended: " + Table.text(stopped)));
-        return stopped.isEmpty() ? ExitCode.OK : ExitCode.CONFLICT;
+                                        : ", then it ended: " + TextTable.text(stopReason)));
+        return stopReason.isEmpty() ? ExitCode.OK : ExitCode.CONFLICT;
     }
 
-    private Map<String, Object> body(long left) {
+    private Map<String, Object> body(long remaining) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("target", target);
-        body.put("limit", Math.min(AT_ONCE, left));
+        body.put("limit", Math.min(MAX_BATCH_SIZE, remaining));
         return body;
     }
 
-    private static long number(@Nullable Object answer, String name) {
-        return Json.member(answer, name) instanceof Number number ? number.longValue() : 0;
+    private static long number(@Nullable Object response, String name) {
+        return CliJson.member(response, name) instanceof Number number ? number.longValue() : 0;
     }
 }

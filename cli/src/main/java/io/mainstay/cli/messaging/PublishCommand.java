@@ -3,7 +3,7 @@ package io.mainstay.cli.messaging;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
+import io.mainstay.cli.CliJson;
 
 import org.jspecify.annotations.Nullable;
 
@@ -88,17 +88,17 @@ final class PublishCommand extends MessagingAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        check();
+        validateOptions();
         if (payload != null) {
-            return one(client, payload);
+            return publishOne(client, payload);
         }
-        PublishedBatches batches = new PublishedBatches(client, path("publish/batch"));
-        Bodies bodies = new Bodies(files, lines, messages);
-        bodies.forEach(body -> batches.add(message(body)));
-        return summary(batches.end());
+        MessageBatchPublisher publisher = new MessageBatchPublisher(client, path("publish/batch"));
+        PublishInputReader input = new PublishInputReader(files, lines, messages);
+        input.forEach(body -> publisher.add(message(body)));
+        return printSummary(publisher.finish());
     }
 
-    private void check() {
+    private void validateOptions() {
         if (lines && messages) {
             throw new CliException(ExitCode.USAGE, "--lines or --messages, one of them");
         }
@@ -109,14 +109,14 @@ final class PublishCommand extends MessagingAdminCommand {
         }
     }
 
-    private int one(AdminClient client, String text) {
-        Object answer = client.post(path("publish"), message(Map.of("payload", text)));
-        String queues = String.valueOf(Json.member(answer, "queues"));
+    private int publishOne(AdminClient client, String text) {
+        Object response = client.post(path("publish"), message(Map.of("payload", text)));
+        String queues = String.valueOf(CliJson.member(response, "queues"));
         if (queues.equals("0")) {
-            done(answer, "no queue took it: nothing leads there with the key '" + key + "'");
+            printResult(response, "no queue took it: nothing leads there with the key '" + key + "'");
             return ExitCode.NOT_FOUND;
         }
-        done(answer, "published to " + queues + (queues.equals("1") ? " queue" : " queues"));
+        printResult(response, "published to " + queues + (queues.equals("1") ? " queue" : " queues"));
         return ExitCode.OK;
     }
 
@@ -135,7 +135,7 @@ final class PublishCommand extends MessagingAdminCommand {
             if (body.get("headers") instanceof Map<?, ?> own) {
                 all.putAll(own);
             }
-            all.putAll(typed(headers));
+            all.putAll(parseValues(headers));
             message.put("headers", all);
         }
         if (contentType != null) {
@@ -147,27 +147,27 @@ final class PublishCommand extends MessagingAdminCommand {
         return message;
     }
 
-    private int summary(PublishedBatches.Total total) {
-        StringBuilder sentence = new StringBuilder("published " + messages(total.published()));
+    private int printSummary(MessageBatchPublisher.Totals total) {
+        StringBuilder summary = new StringBuilder("published " + formatCount(total.published()));
         append(
-                sentence,
+                summary,
                 total.unrouted(),
                 "went to no queue: nothing leads there with the key '" + key + "'");
-        append(sentence, total.refused(), "refused by a full queue");
-        append(sentence, total.unknown(), "may be kept or not: the node could not say");
-        done(total.json(), sentence.toString());
-        return total.unknown() > 0 || total.refused() > 0
+        append(summary, total.rejected(), "refused by a full queue");
+        append(summary, total.unknown(), "may be kept or not: the node could not say");
+        printResult(total.toJson(), summary.toString());
+        return total.unknown() > 0 || total.rejected() > 0
                 ? ExitCode.FAILED
                 : total.unrouted() > 0 ? ExitCode.NOT_FOUND : ExitCode.OK;
     }
 
-    private static void append(StringBuilder to, long count, String what) {
+    private static void append(StringBuilder to, long count, String outcome) {
         if (count > 0) {
-            to.append("; ").append(messages(count)).append(' ').append(what);
+            to.append("; ").append(formatCount(count)).append(' ').append(outcome);
         }
     }
 
-    private static String messages(long count) {
+    private static String formatCount(long count) {
         return count + (count == 1 ? " message" : " messages");
     }
 }

@@ -2,7 +2,7 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
+import io.mainstay.cli.CliJson;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,8 +25,8 @@ final class PurgeQueueCommand extends MessagingAdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This drops the messages of " + queue + ".");
-        Object answer = client.post(path("queues", queue, "purge"), null);
-        done(answer, "dropped " + Json.member(answer, "messages") + " messages of " + queue);
+        Object response = client.post(path("queues", queue, "purge"), null);
+        printResult(response, "dropped " + CliJson.member(response, "messages") + " messages of " + queue);
         return ExitCode.OK;
     }
 }

@@ -14,15 +14,15 @@ import java.util.Map;
 abstract class SetLimitCommand extends AdminCommand {
 
     @Parameters(index = "2", paramLabel = "MOST", description = "How many there may be, 0 and up.")
-    private int most;
+    private int max;
 
-    abstract LimitName which();
+    abstract LimitTarget target();
 
     @Override
     protected int run(AdminClient client) {
-        LimitName which = which();
-        Object answer = client.put(which.path(), Map.<String, Object>of("most", most));
-        done(answer, which.limit() + " of " + which.name() + " is " + most);
+        LimitTarget target = target();
+        Object response = client.put(target.path(), Map.<String, Object>of("most", max));
+        printResult(response, target.limit() + " of " + target.name() + " is " + max);
         return ExitCode.OK;
     }
 
@@ -32,11 +32,11 @@ abstract class SetLimitCommand extends AdminCommand {
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay user limit set orders-service max-channels 100 --user root"})
     static final class OfUser extends SetLimitCommand {
-        @Mixin private final LimitName.OfUser which = new LimitName.OfUser();
+        @Mixin private final LimitTarget.OfUser target = new LimitTarget.OfUser();
 
         @Override
-        LimitName which() {
-            return which;
+        LimitTarget target() {
+            return target;
         }
     }
 
@@ -47,11 +47,11 @@ abstract class SetLimitCommand extends AdminCommand {
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay vhost limit set shop max-queues 100 --user root"})
     static final class OfVhost extends SetLimitCommand {
-        @Mixin private final LimitName.OfVhost which = new LimitName.OfVhost();
+        @Mixin private final LimitTarget.OfVhost target = new LimitTarget.OfVhost();
 
         @Override
-        LimitName which() {
-            return which;
+        LimitTarget target() {
+            return target;
         }
     }
 }

@@ -3,7 +3,7 @@ package io.mainstay.cli.messaging;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -21,8 +21,8 @@ final class ShowConnectionCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/messaging/connections/" + AdminClient.segment(id));
-        show(answer, () -> new Table("field", "value").flat("", answer));
+        Object response = client.get("/messaging/connections/" + AdminClient.encodeSegment(id));
+        show(response, () -> new TextTable("field", "value").addFlattened("", response));
         return ExitCode.OK;
     }
 }

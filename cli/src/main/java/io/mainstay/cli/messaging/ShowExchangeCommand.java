@@ -2,7 +2,7 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -20,8 +20,8 @@ final class ShowExchangeCommand extends MessagingAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get(path("exchanges", exchange));
-        show(answer, () -> new Table("field", "value").flat("", answer));
+        Object response = client.get(path("exchanges", exchange));
+        show(response, () -> new TextTable("field", "value").addFlattened("", response));
         return ExitCode.OK;
     }
 }

@@ -3,8 +3,8 @@ package io.mainstay.cli.messaging;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -25,16 +25,16 @@ final class ShowPermissionCommand extends MessagingAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        List<?> theirs =
-                Json.list(client.get("/messaging/permissions"), "items").stream()
-                        .filter(item -> name.equals(Json.member(item, "user")))
+        List<?> permissions =
+                CliJson.list(client.get("/messaging/permissions"), "items").stream()
+                        .filter(item -> name.equals(CliJson.member(item, "user")))
                         .toList();
-        if (theirs.isEmpty()) {
+        if (permissions.isEmpty()) {
             throw new CliException(
                     ExitCode.NOT_FOUND,
-                    "the user " + Table.text(name) + " has no permissions in any virtual host");
+                    "the user " + TextTable.text(name) + " has no permissions in any virtual host");
         }
-        show(Map.of("items", theirs), () -> ListPermissionsCommand.table(theirs));
+        show(Map.of("items", permissions), () -> ListPermissionsCommand.table(permissions));
         return ExitCode.OK;
     }
 }

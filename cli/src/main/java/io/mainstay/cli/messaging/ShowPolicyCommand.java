@@ -2,8 +2,8 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,16 +25,16 @@ final class ShowPolicyCommand extends MessagingAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get(path("policies"));
-        Object one =
-                One.of(
-                        answer,
+        Object response = client.get(path("policies"));
+        Object policy =
+                ListItemFinder.find(
+                        response,
                         (operator ? "operator policy " : "policy ") + name,
                         item ->
-                                name.equals(Json.member(item, "name"))
+                                name.equals(CliJson.member(item, "name"))
                                         && Boolean.valueOf(operator)
-                                                .equals(Json.member(item, "operator")));
-        show(one, () -> new Table("field", "value").flat("", one));
+                                                .equals(CliJson.member(item, "operator")));
+        show(policy, () -> new TextTable("field", "value").addFlattened("", policy));
         return ExitCode.OK;
     }
 }

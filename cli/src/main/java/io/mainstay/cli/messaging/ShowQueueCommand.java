@@ -2,8 +2,8 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,41 +27,41 @@ final class ShowQueueCommand extends MessagingAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get(path("queues", queue));
+        Object response = client.get(path("queues", queue));
         List<?> consumers =
-                Json.list(
-                        client.get(path("consumers") + "&queue=" + AdminClient.segment(queue)),
+                CliJson.list(
+                        client.get(path("consumers") + "&queue=" + AdminClient.encodeSegment(queue)),
                         "items");
         Map<Object, Object> all = new LinkedHashMap<>();
-        if (answer instanceof Map<?, ?> fields) {
+        if (response instanceof Map<?, ?> fields) {
             all.putAll(fields);
         }
         all.put("consumerItems", consumers);
-        show(all, () -> table(answer, consumers));
+        show(all, () -> table(response, consumers));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer, List<?> consumers) {
-        Table table = new Table("field", "value").flat("", answer);
+    private static TextTable table(@Nullable Object response, List<?> consumers) {
+        TextTable table = new TextTable("field", "value").addFlattened("", response);
         for (Object consumer : consumers) {
-            table.row("consumer " + Table.text(Json.member(consumer, "tag")), line(consumer));
+            table.row("consumer " + TextTable.text(CliJson.member(consumer, "tag")), describeConsumer(consumer));
         }
         return table;
     }
 
     /// Who it is and, of a reader of a stream, where.
-    private static String line(Object consumer) {
+    private static String describeConsumer(Object consumer) {
         String line =
                 "%s, channel %s, prefetch %s"
                         .formatted(
-                                Json.member(consumer, "connectionName"),
-                                Json.member(consumer, "channel"),
-                                Json.member(consumer, "prefetch"));
-        Object offset = Json.member(consumer, "nextOffset");
+                                CliJson.member(consumer, "connectionName"),
+                                CliJson.member(consumer, "channel"),
+                                CliJson.member(consumer, "prefetch"));
+        Object offset = CliJson.member(consumer, "nextOffset");
         return offset == null
                 ? line
                 : line
                         + ", next offset %s, %s behind"
-                                .formatted(offset, Json.member(consumer, "lag"));
+                                .formatted(offset, CliJson.member(consumer, "lag"));
     }
 }

@@ -2,8 +2,8 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -21,13 +21,13 @@ final class ShowVhostCommand extends MessagingAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/messaging/vhosts");
-        Object one =
-                One.of(
-                        answer,
+        Object response = client.get("/messaging/vhosts");
+        Object found =
+                ListItemFinder.find(
+                        response,
                         "virtual host " + name,
-                        item -> name.equals(Json.member(item, "name")));
-        show(one, () -> new Table("field", "value").flat("", one));
+                        item -> name.equals(CliJson.member(item, "name")));
+        show(found, () -> new TextTable("field", "value").addFlattened("", found));
         return ExitCode.OK;
     }
 }

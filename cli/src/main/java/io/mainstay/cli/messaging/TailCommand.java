@@ -3,10 +3,10 @@ package io.mainstay.cli.messaging;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Moment;
-import io.mainstay.cli.Pause;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TimestampFormatter;
+import io.mainstay.cli.PollDelay;
+import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,8 +32,8 @@ import java.util.Map;
         })
 final class TailCommand extends MessagingAdminCommand {
 
-    private static final int AT_ONCE = 100;
-    private static final long PAUSE_MS = 200;
+    private static final int BATCH_SIZE = 100;
+    private static final long POLL_INTERVAL_MS = 200;
     private static final long EXPIRES_MS = 60_000;
     private static final long MAX_LENGTH = 10_000;
 
@@ -50,7 +50,7 @@ final class TailCommand extends MessagingAdminCommand {
             description =
                     "Instead of an exchange: whatever the bindings of this queue bring. What is published to the queue itself, by the default exchange, is"
                             + " not seen.")
-    private String like = "";
+    private String mirroredQueue = "";
 
     @Option(
             names = "--key",
@@ -65,56 +65,56 @@ final class TailCommand extends MessagingAdminCommand {
             description = "Ends after so many messages (default: never).")
     private long count = Long.MAX_VALUE;
 
-    private volatile boolean ending;
+    private volatile boolean shuttingDown;
 
     @Override
     protected int run(AdminClient client) {
-        if (exchange.isEmpty() == like.isEmpty()) {
+        if (exchange.isEmpty() == mirroredQueue.isEmpty()) {
             throw new CliException(ExitCode.USAGE, "give an exchange or --queue, one of them");
         }
-        if (!like.isEmpty() && !keys.isEmpty()) {
+        if (!mirroredQueue.isEmpty() && !keys.isEmpty()) {
             throw new CliException(ExitCode.USAGE, "--key goes with an exchange, not with --queue");
         }
-        TailBindings bindings = new TailBindings(client, this::path, this::path);
+        TailBindingPlanner planner = new TailBindingPlanner(client, this::path, this::path);
         List<Map<String, Object>> copied =
-                like.isEmpty() ? bindings.ofExchange(exchange, keys) : bindings.ofQueue(like);
+                mirroredQueue.isEmpty() ? planner.forExchange(exchange, keys) : planner.forQueue(mirroredQueue);
         byte[] random = new byte[8];
         new SecureRandom().nextBytes(random);
         String name = "mainstay.tail." + HexFormat.of().formatHex(random);
         // Ctrl-C ends the program while this goes on: then the queue goes, and nothing more is
         // said.
-        Thread atEnd =
+        Thread shutdownHook =
                 new Thread(
                         () -> {
-                            ending = true;
+                            shuttingDown = true;
                             delete(client, name);
                         },
                         "tail-end");
-        Runtime.getRuntime().addShutdownHook(atEnd);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
         try {
-            client.put(path("queues", name), queue());
+            client.put(path("queues", name), queueDeclaration());
             for (Map<String, Object> binding : copied) {
                 binding.put("destination", name);
                 client.post(path("bindings"), binding);
             }
             follow(client, name);
         } catch (CliException failure) {
-            if (ending) {
+            if (shuttingDown) {
                 return ExitCode.INTERRUPTED;
             }
             throw failure;
         } finally {
             try {
-                Runtime.getRuntime().removeShutdownHook(atEnd);
+                Runtime.getRuntime().removeShutdownHook(shutdownHook);
                 delete(client, name);
-            } catch (IllegalStateException alreadyEnding) {
+            } catch (IllegalStateException alreadyShuttingDown) {
                 // The hook does it.
             }
         }
         return ExitCode.OK;
     }
 
-    private static Map<String, Object> queue() {
+    private static Map<String, Object> queueDeclaration() {
         return Map.of(
                 "durable",
                 false,
@@ -123,37 +123,37 @@ final class TailCommand extends MessagingAdminCommand {
     }
 
     private void follow(AdminClient client, String name) {
-        long left = count;
-        while (left > 0) {
+        long remaining = count;
+        while (remaining > 0) {
             String messages =
-                    path("queues", name, "messages") + "&count=" + Math.min(AT_ONCE, left);
-            List<?> items = Json.list(client.delete(messages), "items");
+                    path("queues", name, "messages") + "&count=" + Math.min(BATCH_SIZE, remaining);
+            List<?> items = CliJson.list(client.delete(messages), "items");
             for (Object message : items) {
-                done(message, line(message));
+                printResult(message, formatLine(message));
             }
-            left -= items.size();
-            if (left > 0 && items.size() < AT_ONCE) {
-                Pause.ofMillis(PAUSE_MS);
+            remaining -= items.size();
+            if (remaining > 0 && items.size() < BATCH_SIZE) {
+                PollDelay.sleep(POLL_INTERVAL_MS);
             }
         }
     }
 
     /// `2026-03-01 14:05:09 events order.new {"order": 7}`
-    private static String line(Object message) {
-        return Moment.shown(System.currentTimeMillis())
+    private static String formatLine(Object message) {
+        return TimestampFormatter.format(System.currentTimeMillis())
                 + " "
-                + Table.text(Json.member(message, "exchange"))
+                + TextTable.text(CliJson.member(message, "exchange"))
                 + " "
-                + Table.text(Json.member(message, "routingKey"))
+                + TextTable.text(CliJson.member(message, "routingKey"))
                 + " "
-                + Table.text(Json.member(message, "payload"));
+                + TextTable.text(CliJson.member(message, "payload"));
     }
 
     /// What cannot be deleted now expires.
     private void delete(AdminClient client, String name) {
         try {
             client.delete(path("queues", name));
-        } catch (CliException gone) {
+        } catch (CliException ignored) {
             // The node is gone, or the queue is.
         }
     }

@@ -16,8 +16,8 @@ abstract class RegistryAdminCommand extends AdminCommand {
     private String namespace = "default";
 
     @Override
-    protected final String scope() {
-        return query();
+    protected final String scopeQuery() {
+        return namespaceQuery();
     }
 
     @Override
@@ -30,47 +30,47 @@ abstract class RegistryAdminCommand extends AdminCommand {
         return "";
     }
 
-    final String services() {
-        return "/registry/services" + query();
+    final String servicesPath() {
+        return "/registry/services" + namespaceQuery();
     }
 
     final String service(String service) {
-        return "/registry/services/" + AdminClient.segment(service) + query();
+        return "/registry/services/" + AdminClient.encodeSegment(service) + namespaceQuery();
     }
 
-    final String instance(String service, String id) {
+    final String instancePath(String service, String id) {
         return "/registry/instances/"
-                + AdminClient.segment(service)
+                + AdminClient.encodeSegment(service)
                 + "/"
-                + AdminClient.segment(id)
-                + query();
+                + AdminClient.encodeSegment(id)
+                + namespaceQuery();
     }
 
-    final String status(String service, String id) {
-        return instance(service, id, "status");
+    final String statusPath(String service, String id) {
+        return instancePath(service, id, "status");
     }
 
     /// Something below one instance.
-    final String instance(String service, String id, String below) {
+    final String instancePath(String service, String id, String subresource) {
         return "/registry/instances/"
-                + AdminClient.segment(service)
+                + AdminClient.encodeSegment(service)
                 + "/"
-                + AdminClient.segment(id)
+                + AdminClient.encodeSegment(id)
                 + "/"
-                + below
-                + query();
+                + subresource
+                + namespaceQuery();
     }
 
     /// @param service empty for all
-    final String subscribers(String service, int limit) {
+    final String subscribersPath(String service, int limit) {
         return "/registry/subscribers"
-                + query()
+                + namespaceQuery()
                 + "&limit="
                 + limit
-                + (service.isEmpty() ? "" : "&service=" + AdminClient.segment(service));
+                + (service.isEmpty() ? "" : "&service=" + AdminClient.encodeSegment(service));
     }
 
-    final String query() {
-        return "?namespace=" + AdminClient.segment(namespace);
+    final String namespaceQuery() {
+        return "?namespace=" + AdminClient.encodeSegment(namespace);
     }
 }

@@ -1,7 +1,7 @@
 package io.mainstay.cli.server;
 
-import io.mainstay.cli.SavedServers;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.SavedServerStore;
+import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
 
@@ -13,11 +13,11 @@ import java.io.PrintWriter;
         description = "Lists the saved servers. Tokens are not shown.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay server list"})
-final class ListServersCommand extends LocalCommand {
+final class ListServersCommand extends AbstractSavedServerCommand {
 
     @Override
-    void run(SavedServers saved, PrintWriter out) {
-        Table table = new Table("server", "address", "in by", "used");
+    void run(SavedServerStore saved, PrintWriter out) {
+        TextTable table = new TextTable("server", "address", "in by", "used");
         saved.all()
                 .forEach(
                         (name, server) ->
@@ -29,7 +29,7 @@ final class ListServersCommand extends LocalCommand {
                                                 : server.user() != null
                                                         ? "user " + server.user()
                                                         : null,
-                                        name.equals(saved.usual()) ? "where none is named" : null));
+                                        name.equals(saved.defaultName()) ? "where none is named" : null));
         table.print(out);
     }
 }

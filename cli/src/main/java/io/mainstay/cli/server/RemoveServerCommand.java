@@ -1,6 +1,6 @@
 package io.mainstay.cli.server;
 
-import io.mainstay.cli.SavedServers;
+import io.mainstay.cli.SavedServerStore;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -14,13 +14,13 @@ import java.io.PrintWriter;
                 "Forgets a saved server and its token. The node itself knows the token still.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay server remove prod"})
-final class RemoveServerCommand extends LocalCommand {
+final class RemoveServerCommand extends AbstractSavedServerCommand {
 
     @Parameters(paramLabel = "SERVER", description = "Its name.")
     private String name = "";
 
     @Override
-    void run(SavedServers saved, PrintWriter out) {
+    void run(SavedServerStore saved, PrintWriter out) {
         saved.remove(name);
         out.println(name + " is forgotten");
     }

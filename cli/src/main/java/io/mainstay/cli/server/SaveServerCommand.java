@@ -5,7 +5,7 @@ import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.SavedServer;
-import io.mainstay.cli.SavedServers;
+import io.mainstay.cli.SavedServerStore;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,12 +41,12 @@ final class SaveServerCommand extends AdminCommand {
         }
         client.get("/overview");
         SavedServer server = server().toSave();
-        SavedServers saved = SavedServers.load();
+        SavedServerStore saved = SavedServerStore.load();
         saved.put(name, server);
         if (use) {
             saved.use(name);
         }
-        done(
+        printResult(
                 null,
                 name + " is " + server.url() + (use ? ", and meant where --server is absent" : ""));
         return ExitCode.OK;

@@ -1,6 +1,6 @@
 package io.mainstay.cli.server;
 
-import io.mainstay.cli.SavedServers;
+import io.mainstay.cli.SavedServerStore;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ import java.io.PrintWriter;
             "  mainstay server use prod",
             "  mainstay server use          this machine's node again"
         })
-final class UseServerCommand extends LocalCommand {
+final class UseServerCommand extends AbstractSavedServerCommand {
 
     @Parameters(
             arity = "0..1",
@@ -27,7 +27,7 @@ final class UseServerCommand extends LocalCommand {
     private @Nullable String name;
 
     @Override
-    void run(SavedServers saved, PrintWriter out) {
+    void run(SavedServerStore saved, PrintWriter out) {
         saved.use(name);
         out.println(
                 name == null

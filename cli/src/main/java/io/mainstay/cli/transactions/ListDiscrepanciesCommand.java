@@ -3,9 +3,9 @@ package io.mainstay.cli.transactions;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,22 +24,22 @@ import java.util.List;
         })
 final class ListDiscrepanciesCommand extends AdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/transaction-differences");
-        List<?> items = Json.list(answer, "items");
+        Object response = client.get("/transaction-differences");
+        List<?> items = CliJson.list(response, "items");
         show(
-                answer,
+                response,
                 () -> {
-                    Table table = new Table("service", "gid", "branch", "what");
+                    TextTable table = new TextTable("service", "gid", "branch", "what");
                     for (Object each : items) {
                         table.row(
-                                Json.member(each, "service"),
-                                Json.member(each, "gid"),
-                                Json.member(each, "branch"),
-                                Json.member(each, "what"));
+                                CliJson.member(each, "service"),
+                                CliJson.member(each, "gid"),
+                                CliJson.member(each, "branch"),
+                                CliJson.member(each, "what"));
                     }
                     return table;
                 });

@@ -3,10 +3,10 @@ package io.mainstay.cli.transactions;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Moment;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TimestampFormatter;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,13 +26,13 @@ import picocli.CommandLine.Option;
         })
 final class ListTransactionsCommand extends AdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Option(names = "--open", description = "Those that have not ended.")
     private boolean open;
 
     @Option(names = "--held-up", description = "Those with a call that had no result.")
-    private boolean heldUp;
+    private boolean stalled;
 
     @Option(names = "--parked", description = "Those that wait for an operator.")
     private boolean parked;
@@ -57,48 +57,48 @@ final class ListTransactionsCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        String state = parked ? "parked" : heldUp ? "held_up" : open ? "open" : "";
-        Object answer =
+        String state = parked ? "parked" : stalled ? "held_up" : open ? "open" : "";
+        Object response =
                 client.get(
                         "/transactions?limit=1000"
                                 + "&status="
-                                + AdminClient.segment(status)
+                                + AdminClient.encodeSegment(status)
                                 + "&mode="
-                                + AdminClient.segment(mode)
+                                + AdminClient.encodeSegment(mode)
                                 + "&state="
                                 + state
                                 + "&search="
-                                + AdminClient.segment(search));
-        show(answer, () -> table(answer));
+                                + AdminClient.encodeSegment(search));
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("gid", "mode", "status", "branches", "created", "problem");
-        for (Object each : Json.list(answer, "items")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("gid", "mode", "status", "branches", "created", "problem");
+        for (Object each : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(each, "gid"),
-                    Json.member(each, "mode"),
+                    CliJson.member(each, "gid"),
+                    CliJson.member(each, "mode"),
                     status(each),
-                    Json.member(each, "branches"),
-                    time(Json.member(each, "createdMs")),
-                    Json.member(each, "problem"));
+                    CliJson.member(each, "branches"),
+                    time(CliJson.member(each, "createdMs")),
+                    CliJson.member(each, "problem"));
         }
         return table;
     }
 
     static String status(@Nullable Object transaction) {
-        String status = String.valueOf(Json.member(transaction, "status"));
-        if (Boolean.TRUE.equals(Json.member(transaction, "stopped"))) {
+        String status = String.valueOf(CliJson.member(transaction, "status"));
+        if (Boolean.TRUE.equals(CliJson.member(transaction, "stopped"))) {
             return status + ", stopped";
         }
-        return Boolean.TRUE.equals(Json.member(transaction, "parked"))
+        return Boolean.TRUE.equals(CliJson.member(transaction, "parked"))
                 ? status + ", parked"
                 : status;
     }
 
     /// `null` if it is no time.
     static @Nullable String time(@Nullable Object ms) {
-        return ms instanceof Number number ? Moment.shown(number.longValue()) : null;
+        return ms instanceof Number number ? TimestampFormatter.format(number.longValue()) : null;
     }
 }

@@ -5,8 +5,8 @@ import static io.mainstay.cli.transactions.ListTransactionsCommand.time;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,29 +26,29 @@ final class ShowTransactionCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/transactions/" + AdminClient.segment(gid));
-        if (!json() && !quiet()) {
-            out().println(head(answer));
+        Object response = client.get("/transactions/" + AdminClient.encodeSegment(gid));
+        if (!isJsonOutput() && !isQuiet()) {
+            out().println(summaryLine(response));
         }
-        show(answer, () -> calls(answer));
+        show(response, () -> callTable(response));
         return ExitCode.OK;
     }
 
-    private static String head(@Nullable Object answer) {
-        Object problem = Json.member(answer, "problem");
-        return Table.sentence(Json.member(answer, "gid"))
+    private static String summaryLine(@Nullable Object response) {
+        Object problem = CliJson.member(response, "problem");
+        return TextTable.printableMessage(CliJson.member(response, "gid"))
                 + ": "
-                + Json.member(answer, "mode")
+                + CliJson.member(response, "mode")
                 + ", "
-                + ListTransactionsCommand.status(answer)
+                + ListTransactionsCommand.status(response)
                 + ", created "
-                + time(Json.member(answer, "createdMs"))
-                + ("".equals(problem) ? "" : ". " + Table.sentence(problem));
+                + time(CliJson.member(response, "createdMs"))
+                + ("".equals(problem) ? "" : ". " + TextTable.printableMessage(problem));
     }
 
-    private static Table calls(@Nullable Object answer) {
-        Table table =
-                new Table(
+    private static TextTable callTable(@Nullable Object response) {
+        TextTable table =
+                new TextTable(
                         "branch",
                         "call",
                         "state",
@@ -57,27 +57,27 @@ final class ShowTransactionCommand extends AdminCommand {
                         "next or end",
                         "problem",
                         "address");
-        for (Object call : Json.list(answer, "calls")) {
-            Object next = Json.member(call, "nextMs");
+        for (Object call : CliJson.list(response, "calls")) {
+            Object next = CliJson.member(call, "nextMs");
             table.row(
-                    Json.member(call, "branch"),
-                    Json.member(call, "op"),
-                    Json.member(call, "state"),
-                    Json.member(call, "tries"),
-                    time(Json.member(call, "firstMs")),
-                    time(next == null ? Json.member(call, "endedMs") : next),
-                    Json.member(call, "problem"),
-                    Json.member(call, "target"));
+                    CliJson.member(call, "branch"),
+                    CliJson.member(call, "op"),
+                    CliJson.member(call, "state"),
+                    CliJson.member(call, "tries"),
+                    time(CliJson.member(call, "firstMs")),
+                    time(next == null ? CliJson.member(call, "endedMs") : next),
+                    CliJson.member(call, "problem"),
+                    CliJson.member(call, "target"));
         }
-        for (Object act : Json.list(answer, "acts")) {
+        for (Object action : CliJson.list(response, "acts")) {
             table.row(
                     null,
-                    Json.member(act, "what"),
-                    "by " + Json.member(act, "user"),
+                    CliJson.member(action, "what"),
+                    "by " + CliJson.member(action, "user"),
                     null,
-                    time(Json.member(act, "atMs")),
+                    time(CliJson.member(action, "atMs")),
                     null,
-                    Json.member(act, "reason"),
+                    CliJson.member(action, "reason"),
                     null);
         }
         return table;

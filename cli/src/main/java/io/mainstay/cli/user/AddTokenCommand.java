@@ -29,10 +29,10 @@ final class AddTokenCommand extends UserAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        mustBeSeen("token", "");
-        String path = token(name, label);
-        Object answer = replace ? client.put(path, null) : client.create(path, null);
-        done(answer, "made the token " + label + " of " + name + secret(answer, "token", "Token"));
+        rejectQuiet("token", "");
+        String path = tokenPath(name, label);
+        Object response = replace ? client.put(path, null) : client.create(path, null);
+        printResult(response, "made the token " + label + " of " + name + secretLine(response, "token", "Token"));
         return ExitCode.OK;
     }
 }

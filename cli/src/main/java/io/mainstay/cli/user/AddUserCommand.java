@@ -2,9 +2,9 @@ package io.mainstay.cli.user;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
-import io.mainstay.cli.access.TurnedAway;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
+import io.mainstay.cli.access.LockoutWarnings;
 
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,7 @@ final class AddUserCommand extends UserAdminCommand {
     @Option(names = "--yes", description = "Does not ask whether clients may be turned away.")
     private boolean yes;
 
-    @Mixin private NewPassword password = new NewPassword();
+    @Mixin private NewPasswordOptions password = new NewPasswordOptions();
 
     @Override
     protected int run(AdminClient client) {
@@ -63,32 +63,32 @@ final class AddUserCommand extends UserAdminCommand {
         if (!namespaces.isEmpty()) {
             body.put("namespaces", namespaces);
         }
-        String chosen = password.chosen(name);
+        String chosen = password.read(name);
         if (chosen != null) {
             body.put("password", chosen);
         } else {
-            mustBeSeen("random password", ": set MAINSTAY_NEW_PASSWORD");
+            rejectQuiet("random password", ": set MAINSTAY_NEW_PASSWORD");
         }
         if (role != UserRole.CLIENT) {
-            goOn(yes, TurnedAway.byNewUser(client));
+            warnOrConfirm(yes, LockoutWarnings.forNewUser(client));
         }
-        Object answer = client.create(user(name), body);
-        done(
-                answer,
+        Object response = client.create(userPath(name), body);
+        printResult(
+                response,
                 "added "
                         + name
                         + " as "
-                        + Table.text(Json.member(answer, "role"))
-                        + where(namespaces)
-                        + secret(answer, "password", "Password")
-                        + closed(answer));
+                        + TextTable.text(CliJson.member(response, "role"))
+                        + namespaceSuffix(namespaces)
+                        + secretLine(response, "password", "Password")
+                        + authenticationNotice(response));
         return ExitCode.OK;
     }
 
-    private String closed(@Nullable Object answer) {
-        return !Json.list(answer, "closed").isEmpty()
+    private String authenticationNotice(@Nullable Object response) {
+        return !CliJson.list(response, "closed").isEmpty()
                 ? "\nFrom now on the node wants credentials on "
-                        + Table.text(Json.member(answer, "closed"))
+                        + TextTable.text(CliJson.member(response, "closed"))
                         + " and for messaging: --user "
                         + name
                         + " with MAINSTAY_PASSWORD here,\nhttp://NAME:PASSWORD@host:8761/eureka in Eureka clients (add a user with --role service for them)."

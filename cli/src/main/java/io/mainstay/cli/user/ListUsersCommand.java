@@ -2,9 +2,9 @@ package io.mainstay.cli.user;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Listing;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,34 +23,34 @@ import java.time.temporal.ChronoUnit;
         footer = {"  mainstay user list --user root", "  mainstay user list --user root -o json"})
 final class ListUsersCommand extends UserAdminCommand {
 
-    @Mixin private Listing listing = new Listing();
+    @Mixin private ListOptions listing = new ListOptions();
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get(USERS);
-        show(answer, () -> table(answer));
+        Object response = client.get(USERS_PATH);
+        show(response, () -> table(response));
         return ExitCode.OK;
     }
 
-    private static Table table(@Nullable Object answer) {
-        Table table = new Table("user", "role", "namespaces", "tokens", "created", "changed");
-        for (Object user : Json.list(answer, "items")) {
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("user", "role", "namespaces", "tokens", "created", "changed");
+        for (Object user : CliJson.list(response, "items")) {
             table.row(
-                    Json.member(user, "name"),
-                    Json.member(user, "role"),
+                    CliJson.member(user, "name"),
+                    CliJson.member(user, "role"),
                     namespaces(user),
-                    Json.member(user, "tokens"),
-                    moment(Json.member(user, "createdMs")),
-                    moment(Json.member(user, "changedMs")));
+                    CliJson.member(user, "tokens"),
+                    timestamp(CliJson.member(user, "createdMs")),
+                    timestamp(CliJson.member(user, "changedMs")));
         }
         return table;
     }
 
     private static @Nullable Object namespaces(@Nullable Object user) {
-        return Json.list(user, "namespaces").isEmpty() ? "all" : Json.member(user, "namespaces");
+        return CliJson.list(user, "namespaces").isEmpty() ? "all" : CliJson.member(user, "namespaces");
     }
 
-    private static @Nullable Object moment(@Nullable Object unixMs) {
+    private static @Nullable Object timestamp(@Nullable Object unixMs) {
         return unixMs instanceof Number ms
                 ? Instant.ofEpochMilli(ms.longValue()).truncatedTo(ChronoUnit.SECONDS)
                 : unixMs;

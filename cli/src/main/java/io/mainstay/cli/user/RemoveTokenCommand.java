@@ -27,7 +27,7 @@ final class RemoveTokenCommand extends UserAdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This removes the token " + label + " of " + name + ".");
-        done(client.delete(token(name, label)), "removed the token " + label + " of " + name);
+        printResult(client.delete(tokenPath(name, label)), "removed the token " + label + " of " + name);
         return ExitCode.OK;
     }
 }

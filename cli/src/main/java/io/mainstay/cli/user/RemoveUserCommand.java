@@ -25,7 +25,7 @@ final class RemoveUserCommand extends UserAdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This removes the user " + name + " and its tokens, permissions and limits.");
-        done(client.delete(user(name)), "removed " + name);
+        printResult(client.delete(userPath(name)), "removed " + name);
         return ExitCode.OK;
     }
 }

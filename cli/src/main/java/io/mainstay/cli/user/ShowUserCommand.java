@@ -2,7 +2,7 @@ package io.mainstay.cli.user;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -20,8 +20,8 @@ final class ShowUserCommand extends UserAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object answer = client.get("/users/" + AdminClient.segment(name));
-        show(answer, () -> new Table("field", "value").flat("", answer));
+        Object response = client.get("/users/" + AdminClient.encodeSegment(name));
+        show(response, () -> new TextTable("field", "value").addFlattened("", response));
         return ExitCode.OK;
     }
 }

@@ -4,8 +4,8 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,36 +14,36 @@ import java.util.List;
 /// A command on users of a running node.
 abstract class UserAdminCommand extends AdminCommand {
 
-    static final String USERS = "/users";
+    static final String USERS_PATH = "/users";
 
-    static String user(String name) {
-        return USERS + "/" + AdminClient.segment(name);
+    static String userPath(String name) {
+        return USERS_PATH + "/" + AdminClient.encodeSegment(name);
     }
 
-    static String token(String name, String label) {
-        return user(name) + "/tokens/" + AdminClient.segment(label);
+    static String tokenPath(String name, String label) {
+        return userPath(name) + "/tokens/" + AdminClient.encodeSegment(label);
     }
 
     /// The end of a sentence about a user who is bound to namespaces; empty for one who is not.
-    static String where(List<String> namespaces) {
+    static String namespaceSuffix(List<String> namespaces) {
         return namespaces.isEmpty() ? "" : " in " + String.join(", ", namespaces);
     }
 
     /// Refuses `--quiet` where it would hide a secret that is shown once.
-    void mustBeSeen(String secret, String instead) {
-        if (quiet()) {
+    void rejectQuiet(String secret, String hint) {
+        if (isQuiet()) {
             throw new CliException(
                     ExitCode.USAGE,
                     "--quiet would hide the "
                             + secret
                             + ", which is shown this once; nothing was changed"
-                            + instead);
+                            + hint);
         }
     }
 
     /// A line about the secret that the node chose, if it did; empty otherwise.
-    static String secret(@Nullable Object answer, String field, String what) {
-        Object secret = Json.member(answer, field);
-        return secret == null ? "" : "\n" + what + ", shown this once: " + Table.text(secret);
+    static String secretLine(@Nullable Object response, String field, String label) {
+        Object secret = CliJson.member(response, field);
+        return secret == null ? "" : "\n" + label + ", shown this once: " + TextTable.text(secret);
     }
 }

@@ -8,7 +8,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
-import io.mainstay.cli.Json;
+import io.mainstay.cli.CliJson;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
@@ -267,9 +267,9 @@ class ImpairedNodeTest {
     }
 
     private static long leads(NodeProcess asked, String name) throws Exception {
-        return Json.list(Json.parse(get(asked, "/api/v1/cluster")), "nodes").stream()
-                .filter(node -> name.equals(Json.member(node, "name")))
-                .mapToLong(node -> ((Number) Json.member(node, "leads")).longValue())
+        return CliJson.list(CliJson.parse(get(asked, "/api/v1/cluster")), "nodes").stream()
+                .filter(node -> name.equals(CliJson.member(node, "name")))
+                .mapToLong(node -> ((Number) CliJson.member(node, "leads")).longValue())
                 .findFirst()
                 .orElseThrow();
     }

@@ -2,7 +2,7 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.cli.Json;
+import io.mainstay.cli.CliJson;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
@@ -64,17 +64,17 @@ class SixNodesTest {
 
     private void awaitHealthy() {
         Conditions.await(
-                "a healthy cluster", LONG, () -> "HEALTHY".equals(Json.member(cluster(), "state")));
+                "a healthy cluster", LONG, () -> "HEALTHY".equals(CliJson.member(cluster(), "state")));
     }
 
     private List<Object> nodesWithReplicas() throws Exception {
-        return Json.list(cluster(), "nodes").stream()
-                .filter(node -> Boolean.TRUE.equals(Json.member(node, "copies")))
-                .map(node -> (Object) Json.member(node, "name"))
+        return CliJson.list(cluster(), "nodes").stream()
+                .filter(node -> Boolean.TRUE.equals(CliJson.member(node, "copies")))
+                .map(node -> (Object) CliJson.member(node, "name"))
                 .toList();
     }
 
     private Object cluster() throws Exception {
-        return Json.parse(TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body());
+        return CliJson.parse(TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body());
     }
 }

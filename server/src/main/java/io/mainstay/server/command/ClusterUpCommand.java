@@ -3,8 +3,8 @@ package io.mainstay.server.command;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 import io.mainstay.platform.real.Directories;
 
 import org.jspecify.annotations.Nullable;
@@ -123,9 +123,9 @@ public final class ClusterUpCommand implements Callable<Integer> {
         Object response = invite(inviter.client());
         return List.of(
                 "--join",
-                String.valueOf(Json.member(response, "address")),
+                String.valueOf(CliJson.member(response, "address")),
                 "--token",
-                String.valueOf(Json.member(response, "token")));
+                String.valueOf(CliJson.member(response, "token")));
     }
 
     /// On a busy machine the cluster may be without a leader for a while. An unused invitation
@@ -166,7 +166,7 @@ public final class ClusterUpCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println("A cluster of " + all.size() + " is ready. Ctrl-C ends it.");
         out.println();
-        Table table = new Table("node", "console", "eureka", "amqp", "process", "log");
+        TextTable table = new TextTable("node", "console", "eureka", "amqp", "process", "log");
         for (LocalNodeProcess node : all) {
             Map<String, String> addresses = node.addresses();
             table.row(

@@ -2,7 +2,7 @@ package io.mainstay.server.command;
 
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.TextTable;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.server.config.ResolvedConfig.Value;
 import io.mainstay.server.config.ConfigOrigin.Layer;
@@ -78,7 +78,7 @@ public final class ConfigCommand {
 
         @Override
         public void run() {
-            Table table = origin ? new Table("key", "value", "origin") : new Table("key", "value");
+            TextTable table = origin ? new TextTable("key", "value", "origin") : new TextTable("key", "value");
             for (Value value : options.resolve().all()) {
                 if (!effective && value.origin().layer() == Layer.DEFAULT) {
                     continue;
@@ -145,7 +145,7 @@ public final class ConfigCommand {
                 throw new CliException(
                         ExitCode.NOT_FOUND, "there is no setting " + key + "." + hint);
             }
-            Table table = new Table(setting.key(), setting.description());
+            TextTable table = new TextTable(setting.key(), setting.description());
             table.row("allowed", setting.allowedText());
             table.row("default", setting.defaultValue());
             table.row("variable", setting.environmentName());

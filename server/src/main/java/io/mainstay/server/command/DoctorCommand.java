@@ -1,9 +1,9 @@
 package io.mainstay.server.command;
 
-import io.mainstay.cli.AdminCommand.Form;
+import io.mainstay.cli.AdminCommand.OutputFormat;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 import io.mainstay.server.command.DoctorFinding.Level;
 import io.mainstay.server.config.NodeConfig;
 
@@ -44,7 +44,7 @@ public final class DoctorCommand implements Callable<Integer> {
             paramLabel = "FORM",
             defaultValue = "table",
             description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
-    private Form format = Form.TABLE;
+    private OutputFormat format = OutputFormat.TABLE;
 
     @Option(
             names = "--warm-up",
@@ -89,10 +89,10 @@ public final class DoctorCommand implements Callable<Integer> {
     }
 
     private void print(List<DoctorFinding> findings, PrintWriter out) {
-        if (format == Form.JSON) {
-            out.println(Json.write(findings.stream().map(DoctorCommand::toJson).toList()));
+        if (format == OutputFormat.JSON) {
+            out.println(CliJson.write(findings.stream().map(DoctorCommand::toJson).toList()));
         } else {
-            Table table = new Table("check", "state", "finding", "fix");
+            TextTable table = new TextTable("check", "state", "finding", "fix");
             for (DoctorFinding finding : findings) {
                 table.row(finding.id(), levelName(finding), finding.cause(), finding.fix());
             }

@@ -1,10 +1,10 @@
 package io.mainstay.server.command;
 
-import io.mainstay.cli.AdminCommand.Form;
+import io.mainstay.cli.AdminCommand.OutputFormat;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
 import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.kernel.journal.JournalVerifier;
 import io.mainstay.kernel.journal.VerifyReport;
@@ -71,7 +71,7 @@ public final class JournalCommand {
                 paramLabel = "FORM",
                 defaultValue = "table",
                 description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
-        private Form format = Form.TABLE;
+        private OutputFormat format = OutputFormat.TABLE;
 
         @Option(
                 names = {"-h", "--help"},
@@ -95,8 +95,8 @@ public final class JournalCommand {
                 CommandSpec present = spec;
                 if (present != null) {
                     PrintWriter out = present.commandLine().getOut();
-                    if (format == Form.JSON) {
-                        out.println(Json.write(toJson(report)));
+                    if (format == OutputFormat.JSON) {
+                        out.println(CliJson.write(toJson(report)));
                     } else {
                         print(report, out);
                     }
@@ -165,7 +165,7 @@ public final class JournalCommand {
                 return;
             }
             out.println("The journal is damaged; what was durable there cannot be read:");
-            Table table = new Table("position", "file", "from", "to", "reason");
+            TextTable table = new TextTable("position", "file", "from", "to", "reason");
             for (VerifyReport.Corruption damage : report.corruptions()) {
                 table.row(
                         damage.position(),
@@ -198,7 +198,7 @@ public final class JournalCommand {
                                     report.cleanStop()
                                             ? "stopped in order"
                                             : "not stopped in order"));
-            Table table = new Table("group", "records", "batches", "bytes", "last offset");
+            TextTable table = new TextTable("group", "records", "batches", "bytes", "last offset");
             for (VerifyReport.GroupCount group : report.groups()) {
                 table.row(
                         group.group(),

@@ -1,7 +1,7 @@
 package io.mainstay.server.command;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.Json;
+import io.mainstay.cli.CliJson;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.server.Main;
@@ -71,7 +71,7 @@ final class LocalNodeProcess {
         StringBuilder yaml = new StringBuilder();
         settings.forEach(
                 (key, value) ->
-                        yaml.append(key).append(": ").append(Json.write(value)).append('\n'));
+                        yaml.append(key).append(": ").append(CliJson.write(value)).append('\n'));
         Files.writeString(node.file(".yaml"), yaml);
         return node;
     }
@@ -135,7 +135,7 @@ final class LocalNodeProcess {
         while (true) {
             if (Files.exists(file(".json"))) {
                 Map<String, String> found = new LinkedHashMap<>();
-                if (Json.parse(Files.readString(file(".json"))) instanceof Map<?, ?> ready) {
+                if (CliJson.parse(Files.readString(file(".json"))) instanceof Map<?, ?> ready) {
                     ready.forEach((port, address) -> found.put("" + port, "" + address));
                 }
                 addresses = found;

@@ -1,6 +1,6 @@
 package io.mainstay.server.command;
 
-import io.mainstay.cli.Json;
+import io.mainstay.cli.CliJson;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ final class ReadyFile {
             Files.createDirectories(parent);
         }
         Path temporary = target.resolveSibling(target.getFileName() + ".new");
-        Files.writeString(temporary, Json.write(addresses) + "\n");
+        Files.writeString(temporary, CliJson.write(addresses) + "\n");
         Files.move(
                 temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }

@@ -1,9 +1,9 @@
 package io.mainstay.server.command;
 
-import io.mainstay.cli.AdminCommand.Form;
+import io.mainstay.cli.AdminCommand.OutputFormat;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
+import io.mainstay.cli.CliJson;
 import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.server.backup.BackupRestorer;
 import io.mainstay.server.config.NodeConfig;
@@ -59,7 +59,7 @@ public final class RestoreCommand implements Callable<Integer> {
             paramLabel = "FORM",
             defaultValue = "table",
             description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
-    private Form format = Form.TABLE;
+    private OutputFormat format = OutputFormat.TABLE;
 
     @Option(
             names = {"-h", "--help"},
@@ -156,7 +156,7 @@ public final class RestoreCommand implements Callable<Integer> {
         if (present != null) {
             present.commandLine()
                     .getOut()
-                    .println(format == Form.JSON ? Json.write(fields) : message);
+                    .println(format == OutputFormat.JSON ? CliJson.write(fields) : message);
             present.commandLine().getOut().flush();
         }
     }

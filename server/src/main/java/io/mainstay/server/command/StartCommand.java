@@ -3,7 +3,7 @@ package io.mainstay.server.command;
 import io.mainstay.cli.BuildInfo;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Table;
+import io.mainstay.cli.TextTable;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.server.config.NodeConfig;
@@ -114,9 +114,9 @@ public final class StartCommand implements Callable<Integer> {
             return;
         }
         PrintWriter out = present.commandLine().getOut();
-        out.println("Mainstay " + BuildInfo.present() + " is ready.");
+        out.println("Mainstay " + BuildInfo.current() + " is ready.");
         out.println();
-        Table table = new Table("head", "address");
+        TextTable table = new TextTable("head", "address");
         addresses.forEach(table::row);
         table.print(out);
         out.println();

@@ -1,10 +1,10 @@
 package io.mainstay.server.command;
 
-import io.mainstay.cli.AdminCommand.Form;
+import io.mainstay.cli.AdminCommand.OutputFormat;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.Json;
-import io.mainstay.cli.user.NewPassword;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.user.NewPasswordOptions;
 import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.node.AdminUserBootstrap;
@@ -41,7 +41,7 @@ import java.util.concurrent.Callable;
 public final class UserInitCommand implements Callable<Integer> {
 
     @Mixin private ConfigOptions options = new ConfigOptions();
-    @Mixin private NewPassword password = new NewPassword();
+    @Mixin private NewPasswordOptions password = new NewPasswordOptions();
 
     @Parameters(
             arity = "0..1",
@@ -63,7 +63,7 @@ public final class UserInitCommand implements Callable<Integer> {
             paramLabel = "FORM",
             defaultValue = "table",
             description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
-    private Form format = Form.TABLE;
+    private OutputFormat format = OutputFormat.TABLE;
 
     @Option(
             names = {"-h", "--help"},
@@ -80,7 +80,7 @@ public final class UserInitCommand implements Callable<Integer> {
         }
         NodeConfig config = options.load();
         LoggingSetup.configure(false, "warn");
-        String chosen = password.chosen(name);
+        String chosen = password.read(name);
         AdminUserBootstrap.Result result;
         try {
             result = AdminUserBootstrap.create(config, name, chosen, reset);
@@ -115,14 +115,14 @@ public final class UserInitCommand implements Callable<Integer> {
             return;
         }
         PrintWriter out = present.commandLine().getOut();
-        if (format == Form.JSON) {
+        if (format == OutputFormat.JSON) {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("name", name);
             json.put("role", "ADMIN");
             if (random) {
                 json.put("password", result.password());
             }
-            out.println(Json.write(json));
+            out.println(CliJson.write(json));
         } else {
             out.println("The user " + name + " is an ADMIN.");
             if (random) {

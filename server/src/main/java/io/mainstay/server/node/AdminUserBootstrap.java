@@ -3,7 +3,7 @@ package io.mainstay.server.node;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
-import io.mainstay.cli.user.NewPassword;
+import io.mainstay.cli.user.NewPasswordOptions;
 import io.mainstay.server.config.NodeConfig;
 
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public final class AdminUserBootstrap {
     /// Makes the admin of a node that others will reach and that has no users, if the environment has a password for it: the first of several nodes cannot be given one
     /// before it runs.
     static void createIfNeeded(NodeConfig config, AccessControl access) throws IOException {
-        String password = System.getenv(NewPassword.VARIABLE);
+        String password = System.getenv(NewPasswordOptions.ENV_VARIABLE);
         if (config.isExposed()
                 && !access.isAuthRequired()
                 && password != null

@@ -110,7 +110,7 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .register(meters);
         Gauge.builder("mainstay.release", () -> 1)
                 .description("always 1: its label is what counts")
-                .tags(Tags.of("release", BuildInfo.present().toString()))
+                .tags(Tags.of("release", BuildInfo.current().toString()))
                 .register(meters);
         for (String code : NodeHealth.ALERTED_CODES) {
             Gauge.builder("mainstay.problem", health, h -> h.hasProblem(code) ? 1 : 0)

@@ -67,7 +67,7 @@ public final class ServerNode implements StartedNode {
         ServerNode node = new ServerNode();
         try (StartupProgressLogger progress = new StartupProgressLogger()) {
             checkTls(config);
-            LOG.info("Mainstay {} starts on Java {}", BuildInfo.present(), Runtime.version());
+            LOG.info("Mainstay {} starts on Java {}", BuildInfo.current(), Runtime.version());
             NodeTracing tracing = node.startTracing(config);
             NodeServices services = new NodeServices();
             if (tracing != null) {
@@ -177,7 +177,7 @@ public final class ServerNode implements StartedNode {
         NodeOverview overview =
                 new NodeOverview(
                         config.nodeId(),
-                        BuildInfo.present(),
+                        BuildInfo.current(),
                         core.groups(),
                         core.journal(),
                         core.domains(),

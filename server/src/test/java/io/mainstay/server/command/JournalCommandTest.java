@@ -2,7 +2,7 @@ package io.mainstay.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.cli.Cli;
+import io.mainstay.cli.CliErrorHandlers;
 import io.mainstay.cli.ExitCode;
 
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class JournalCommandTest {
     private final StringWriter err = new StringWriter();
 
     private int run(String... arguments) {
-        return Cli.prepare(new CommandLine(new JournalCommand()))
+        return CliErrorHandlers.install(new CommandLine(new JournalCommand()))
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments);

@@ -26,7 +26,7 @@ class VersionCommandTest {
         int exit = Main.commandLine(config -> null).setOut(new PrintWriter(out)).execute(argument);
         assertThat(exit).isZero();
         assertThat(out.toString())
-                .startsWith("mainstay " + BuildInfo.present())
+                .startsWith("mainstay " + BuildInfo.current())
                 .containsPattern(
                         "^mainstay [0-9]+\\.[0-9]+\\.[0-9]+ \\(([0-9a-f]{7}\\+?|unknown)\\), Java 25");
     }

@@ -1,0 +1,88 @@
+package io.mainstay.cli;
+
+import io.mainstay.cli.rehearsal.AmqpTrainingClient;
+import io.mainstay.cli.rehearsal.KafkaTrainingClient;
+import io.mainstay.cli.rehearsal.ZooKeeperTrainingClient;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/// Runs the usual commands on a node that is made for it, and has it serve clients, so that the JVM can keep what both load and do. Belongs to the build: it is not in the help.
+@Command(name = "rehearse", hidden = true, description = "Runs the usual commands once.")
+final class AotTrainingRun implements Callable<Integer> {
+
+    private static final String TOPIC = "rehearsal";
+
+    private static final List<String> COMMANDS =
+            List.of(
+                    "status",
+                    "status -o json",
+                    "registry services",
+                    "registry register SHOP one --host 127.0.0.1 --port 8080",
+                    "registry services",
+                    "registry instances SHOP",
+                    "registry show SHOP one",
+                    "user list",
+                    "vhost list",
+                    "exchange list",
+                    "queue create orders",
+                    "publish orders hello",
+                    "queue list",
+                    "queue show orders",
+                    "peek orders",
+                    "consume orders",
+                    "binding list",
+                    "connection list",
+                    "topic list",
+                    "locks",
+                    "cluster status");
+
+    @Option(names = "--server", required = true, description = "The node.")
+    private String server = "";
+
+    @Option(
+            names = "--addresses",
+            description = "What the node wrote when it was ready: its protocols are spoken, too.")
+    private @Nullable Path addresses;
+
+    private final PrintWriter discard = new PrintWriter(Writer.nullWriter());
+
+    @Override
+    public Integer call() throws IOException {
+        for (String command : COMMANDS) {
+            run((command + " --server " + server).split(" "));
+        }
+        if (addresses != null) {
+            Object all = CliJson.parse(Files.readString(addresses));
+            AmqpTrainingClient.run(port(all, "amqp"));
+            ZooKeeperTrainingClient.run(port(all, "zookeeper"));
+            run("topic", "create", TOPIC, "--server", server);
+            KafkaTrainingClient.run(port(all, "kafka"), TOPIC);
+        }
+        run("complete-names", "mainstay queue show --server " + server + " o");
+        run("queue", "delete", "orders", "--yes", "--server", server);
+        run("version");
+        // Nobody listens there.
+        run("status", "--server", "http://127.0.0.1:1");
+        return ExitCode.OK;
+    }
+
+    private static int port(@Nullable Object addresses, String listener) {
+        return URI.create(String.valueOf(CliJson.member(addresses, listener))).getPort();
+    }
+
+    private void run(String... arguments) {
+        AdminCliMain.commandLine(arguments).setOut(discard).setErr(discard).execute(arguments);
+    }
+}

@@ -1,0 +1,62 @@
+package io.mainstay.cli;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.Collection;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/// Trust in the certificates of one PEM file and in nobody else.
+final class CaTrustLoader {
+
+    private CaTrustLoader() {}
+
+    static SSLContext load(String file) {
+        Collection<? extends Certificate> certificates;
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            certificates = CertificateFactory.getInstance("X.509").generateCertificates(in);
+        } catch (IOException | GeneralSecurityException | InvalidPathException e) {
+            throw invalidCaFile(file, e.toString(), e);
+        }
+        if (certificates.isEmpty()) {
+            throw invalidCaFile(file, "it has no certificate", null);
+        }
+        try {
+            return sslContext(certificates);
+        } catch (IOException | GeneralSecurityException e) {
+            throw invalidCaFile(file, e.toString(), e);
+        }
+    }
+
+    private static SSLContext sslContext(Collection<? extends Certificate> certificates)
+            throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (Certificate certificate : certificates) {
+            store.setCertificateEntry("ca-" + store.size(), certificate);
+        }
+        TrustManagerFactory trust =
+                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
+    }
+
+    private static CliException invalidCaFile(
+            String file, String reason, @org.jspecify.annotations.Nullable Exception cause) {
+        String message =
+                "--ca is \"" + file + "\", allowed: a PEM file with certificates (" + reason + ")";
+        return cause == null
+                ? new CliException(ExitCode.USAGE, message)
+                : new CliException(ExitCode.USAGE, message, cause);
+    }
+}

@@ -1,0 +1,115 @@
+package io.mainstay.cli;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/// `mainstay complete-names LINE`, for completion scripts: the names with which a line may go on. What is missing for that (a node, a password) is no error, there are no
+/// names then.
+///
+/// People who may declare queues choose their names, so a name comes with a backslash before whatever a shell would act on, and not at all if it would not stay on
+/// its line.
+@Command(
+        name = "complete-names",
+        hidden = true,
+        description = "For completion scripts: names with which a line may go on.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay complete-names 'mainstay queue show o'"})
+public final class CompleteNamesCommand implements Runnable {
+
+    private static final int MAX_CANDIDATES = 500;
+
+    @Parameters(paramLabel = "LINE", description = "What is typed so far.")
+    private String line = "";
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Shows this help.")
+    private boolean help;
+
+    @Spec private @Nullable CommandSpec spec;
+
+    @Override
+    public void run() {
+        if (spec != null) {
+            CommandLine program = spec.root().commandLine();
+            complete(program, line).forEach(spec.commandLine().getOut()::println);
+            spec.commandLine().getOut().flush();
+        }
+    }
+
+    static List<String> complete(CommandLine program, String line) {
+        List<String> words = new ArrayList<>(List.of(line.stripLeading().split("\\s+", -1)));
+        String word = words.removeLast();
+        if (words.isEmpty()) {
+            return List.of();
+        }
+        // The program itself.
+        words.removeFirst();
+        CommandLine command = program;
+        command.getCommandSpec().parser().collectErrors(true);
+        for (String each : words) {
+            if (!command.getSubcommands().containsKey(each)) {
+                break;
+            }
+            command = command.getSubcommands().get(each);
+            command.getCommandSpec().parser().collectErrors(true);
+        }
+        if (!(command.getCommand() instanceof CompletionSource source)) {
+            return List.of();
+        }
+        try {
+            String label = nextLabel(program, command, words);
+            return label == null ? List.of() : candidates(source.completions(label, word), word);
+        } catch (CliException | CommandLine.PicocliException unknown) {
+            return List.of();
+        }
+    }
+
+    /// What stands next: an option's name without its dashes, or the label of a parameter; `null` if no more is taken. Gives the command the options that are there.
+    private static @Nullable String nextLabel(
+            CommandLine program, CommandLine command, List<String> words) {
+        CommandSpec spec = command.getCommandSpec();
+        OptionSpec option = words.isEmpty() ? null : spec.findOption(words.getLast());
+        boolean expectsValue = option != null && option.arity().min() > 0;
+        List<String> completeWords = expectsValue ? words.subList(0, words.size() - 1) : words;
+        ParseResult parsed = program.parseArgs(completeWords.toArray(String[]::new));
+        while (parsed.hasSubcommand()) {
+            parsed = parsed.subcommand();
+        }
+        if (option != null && expectsValue) {
+            return option.longestName().replaceFirst("^-+", "").toUpperCase(Locale.ROOT);
+        }
+        List<PositionalParamSpec> parameters = spec.positionalParameters();
+        int at = parsed.matchedPositionals().size();
+        return at < parameters.size() ? parameters.get(at).paramLabel() : null;
+    }
+
+    private static List<String> candidates(List<String> names, String word) {
+        // Shells begin a new word behind a colon.
+        int colon = word.lastIndexOf(':') + 1;
+        return names.stream()
+                .filter(name -> name.regionMatches(true, 0, word, 0, word.length()))
+                .filter(name -> TextTable.text(name).equals(name))
+                .limit(MAX_CANDIDATES)
+                .map(name -> escape(name.substring(colon)))
+                .toList();
+    }
+
+    private static String escape(String name) {
+        return name.replaceAll("[^\\p{L}\\p{N}_./:@%+=,-]", "\\\\$0");
+    }
+}

@@ -1,0 +1,47 @@
+package io.mainstay.cli;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Where the admin API lists names of one kind.
+///
+/// @param path with its query
+/// @param member of an item that is the name
+record CompletionEndpoint(String path, String nameField) {
+
+    static @Nullable CompletionEndpoint of(String label, AdminCommand command) {
+        String scope = command.scopeQuery();
+        return switch (label) {
+            // A message that goes by the default exchange has the queue's name as its key.
+            case "QUEUE", "TARGET", "DESTINATION", "KEY" ->
+                    new CompletionEndpoint("/messaging/queues" + scope, "name");
+            case "EXCHANGE" -> new CompletionEndpoint("/messaging/exchanges" + scope, "name");
+            case "POLICY" -> new CompletionEndpoint("/messaging/policies" + scope, "name");
+            case "ROUTE" -> new CompletionEndpoint("/gateway/routes?", "id");
+            case "VHOST" -> new CompletionEndpoint("/messaging/vhosts?", "name");
+            case "USER", "NAME" -> new CompletionEndpoint("/users?", "name");
+            case "NAMESPACE" -> new CompletionEndpoint("/registry/namespaces?", "namespace");
+            case "SERVICE" -> new CompletionEndpoint("/registry/services" + scope, "service");
+            case "ID" ->
+                    command.idsPath().isEmpty()
+                            ? null
+                            : new CompletionEndpoint(
+                                    command.idsPath(),
+                                    command.idsPath().startsWith("/registry")
+                                            ? "instanceId"
+                                            : "id");
+            default -> null;
+        };
+    }
+
+    List<String> list(AdminClient client, String prefix) {
+        String query = "&page=1&pageSize=500&name=" + AdminClient.encodeSegment(prefix);
+        List<String> names = new ArrayList<>();
+        for (Object item : CliJson.list(client.get(path + query), "items")) {
+            names.add(String.valueOf(CliJson.member(item, nameField)));
+        }
+        return names;
+    }
+}

@@ -1,0 +1,88 @@
+package io.mainstay.cli;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Option;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What commands that list have in common: how many rows, and whether to look again and again. A command has it as a mixin named [#NAME].
+public final class ListOptions {
+
+    static final String NAME = "listing";
+
+    /// Begins at the top and clears what is below.
+    private static final String CLEAR_SCREEN = "\u001b[H\u001b[J";
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "Rows at most, 1 and up (default: all).")
+    private @Nullable Integer limit;
+
+    @Option(names = "--watch", description = "Looks again and again, until Ctrl-C.")
+    private boolean watch;
+
+    @Option(
+            names = "--every",
+            paramLabel = "SECONDS",
+            description = "With --watch: how often, 1 to 3600 (default: 2).")
+    private int everySeconds = 2;
+
+    void validate() {
+        if (limit != null && limit < 1) {
+            throw new CliException(ExitCode.USAGE, "--limit is " + limit + ", allowed: 1 and up");
+        }
+        if (everySeconds < 1 || everySeconds > 3_600) {
+            throw new CliException(
+                    ExitCode.USAGE, "--every is " + everySeconds + ", allowed: 1 to 3600 seconds");
+        }
+    }
+
+    boolean isWatching() {
+        return watch;
+    }
+
+    int limit() {
+        return limit == null ? Integer.MAX_VALUE : limit;
+    }
+
+    /// An answer with as many `items` as are wanted.
+    @Nullable Object truncate(@Nullable Object response) {
+        List<?> items = CliJson.list(response, "items");
+        if (items.size() <= limit() || !(response instanceof Map<?, ?> object)) {
+            return response;
+        }
+        Map<Object, @Nullable Object> truncated = new LinkedHashMap<>(object);
+        truncated.put("items", items.subList(0, limit()));
+        return truncated;
+    }
+
+    /// Until the program is ended. A node that is away for a while is asked again.
+    int watch(AdminCommand command, AdminClient client) {
+        boolean succeededOnce = false;
+        while (true) {
+            if (TerminalInfo.isInteractive()) {
+                command.out().print(CLEAR_SCREEN);
+            } else if (succeededOnce && !command.isJsonOutput()) {
+                command.out().println();
+            }
+            try {
+                command.run(client);
+                succeededOnce = true;
+            } catch (CliException failure) {
+                boolean unreachable =
+                        failure.exitCode() == ExitCode.CANNOT_CONNECT
+                                || failure.exitCode() == ExitCode.TIMEOUT;
+                if (!succeededOnce || !unreachable) {
+                    throw failure;
+                }
+                command.out().println(failure.getMessage());
+            }
+            command.out().flush();
+            PollDelay.sleep(everySeconds * 1_000L);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.mainstay.cli;
+
+/// Waiting between two looks at a node.
+public final class PollDelay {
+
+    private PollDelay() {}
+
+    public static void sleep(long ms) {
+        try {
+            Thread.sleep(ms);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CliException(ExitCode.INTERRUPTED, "interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.mainstay.cli;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+
+/// Points in time in the zone of who reads them.
+public final class TimestampFormatter {
+
+    private static final DateTimeFormatter FORMAT =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
+
+    private TimestampFormatter() {}
+
+    /// `2026-03-01 14:05:09`
+    ///
+    /// @param unixMs milliseconds since 1970
+    public static String format(long unixMs) {
+        return FORMAT.format(Instant.ofEpochMilli(unixMs).atZone(ZoneId.systemDefault()));
+    }
+}

@@ -1,0 +1,34 @@
+package io.mainstay.cli.cluster;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.util.Map;
+
+/// `mainstay cluster finalize`
+@Command(
+        name = "finalize",
+        description = {
+            "Ends an upgrade: from here on the nodes write what only their new release can read. Until then each can go back to the release before.",
+            "It is refused while a node runs a release that could not read it."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay cluster finalize --dry-run", "  mainstay cluster finalize"})
+final class FinalizeUpgradeCommand extends AdminCommand {
+
+    @Option(names = "--dry-run", description = "Says what would happen, and changes nothing.")
+    private boolean dryRun;
+
+    @Override
+    protected int run(AdminClient client) {
+        Object response = client.post("/cluster/finalize", Map.of("dryRun", dryRun));
+        printResult(response, TextTable.printableMessage(CliJson.member(response, "sentence")));
+        return ExitCode.OK;
+    }
+}

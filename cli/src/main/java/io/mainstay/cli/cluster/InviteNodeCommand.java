@@ -1,0 +1,62 @@
+package io.mainstay.cli.cluster;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.util.Map;
+
+/// `mainstay cluster invite`
+@Command(
+        name = "invite",
+        description = {
+            "Lets one more node into the cluster of a running one, and prints the line that starts it.",
+            "The first invitation opens the port for other nodes. It is encrypted, and who is no node of the cluster can ask for one thing there: to join."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mainstay cluster invite --address 10.0.0.7",
+            "  mainstay cluster invite --address node1.example.org:7000 -o json"
+        })
+final class InviteNodeCommand extends AdminCommand {
+
+    @Option(
+            names = "--address",
+            paramLabel = "HOST[:PORT]",
+            description =
+                    "Where the other machines reach this node, for the first invitation (usual port: 7000).")
+    private String address = "";
+
+    @Override
+    protected int run(AdminClient client) {
+        Object response = client.post("/cluster/invitations", Map.of("address", address));
+        if (isJsonOutput() || isQuiet()) {
+            printResult(response, "");
+            return ExitCode.OK;
+        }
+        out().println("Type this on the next machine, within an hour. It is good for one node:");
+        out().println();
+        out().println(joinCommand(response));
+        if (CliJson.member(response, "note") instanceof String note && !note.isEmpty()) {
+            out().println();
+            out().println(TextTable.printableMessage(note));
+        }
+        out().flush();
+        return ExitCode.OK;
+    }
+
+    /// What to type on the next machine.
+    static String joinCommand(@Nullable Object invitation) {
+        return "  mainstay start --join %s --token %s"
+                .formatted(
+                        TextTable.printableMessage(CliJson.member(invitation, "address")),
+                        TextTable.printableMessage(CliJson.member(invitation, "token")));
+    }
+}

@@ -1,0 +1,229 @@
+package io.mainstay.cli.cluster;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.CliException;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/// `mainstay cluster move-copies`
+@Command(
+        name = "move-copies",
+        description = {
+            "Where there are more than three nodes: has another one take the copies of queues, topics and transactions of a node whose disk is fuller or whose machine is busier. The node keeps them until the other one has them all, and stays in the cluster.",
+            "Without names the cluster chooses, by free disk and load. It shows how far that is. If it is interrupted the cluster goes on."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mainstay cluster move-copies --dry-run             what would move, and why",
+            "  mainstay cluster move-copies",
+            "  mainstay cluster move-copies node-1 --to node-4",
+            "  mainstay cluster move-copies node-1 --undo         they stay after all"
+        })
+final class MoveReplicasCommand extends AdminCommand {
+
+    private static final long POLL_INTERVAL_MS = 1_000;
+
+    /// A node that starts anew does not answer meanwhile.
+    private static final int MAX_FAILED_POLLS = 120;
+
+    private static final int MAX_POLLS_WITHOUT_MOVE = 5;
+
+    @Parameters(
+            paramLabel = "NODE",
+            arity = "0..1",
+            description = "Whose copies move: its name or number.")
+    private String node = "";
+
+    @Option(names = "--to", paramLabel = "NODE", description = "Who takes them.")
+    private String to = "";
+
+    @Option(names = "--dry-run", description = "Says what would happen, and changes nothing.")
+    private boolean dryRun;
+
+    @Option(names = "--undo", description = "The copies stay, if they are not gone yet.")
+    private boolean undo;
+
+    @Option(
+            names = "--no-wait",
+            description = "Returns at once; the cluster moves those of one node.")
+    private boolean noWait;
+
+    @Option(names = "--yes", description = "Does not ask.")
+    private boolean yes;
+
+    @Override
+    protected int run(AdminClient client) {
+        if (undo) {
+            if (dryRun) {
+                throw new CliException(
+                        ExitCode.USAGE,
+                        "--undo does it at once, there is no --dry-run of it: see 'mainstay cluster"
+                                + " status'");
+            }
+            if (node.isEmpty()) {
+                throw new CliException(ExitCode.USAGE, "say whose copies are to stay: NODE --undo");
+            }
+            printResult(
+                    client.put("/cluster/nodes/" + AdminClient.encodeSegment(node) + "/copies", null),
+                    "the copies of node " + TextTable.text(node) + " stay there");
+            return ExitCode.OK;
+        }
+        Object plan =
+                client.get(
+                        "/cluster/copies?from="
+                                + AdminClient.encodeSegment(node)
+                                + "&to="
+                                + AdminClient.encodeSegment(to));
+        String problem = TextTable.printableMessage(CliJson.member(plan, "objection"));
+        if (!problem.isEmpty()) {
+            throw new CliException(ExitCode.CONFLICT, problem);
+        }
+        List<?> moves = CliJson.list(plan, "moves");
+        if (dryRun || moves.isEmpty()) {
+            show(plan, () -> nodeTable(plan));
+            if (printsProgress()) {
+                out().println();
+                if (moves.isEmpty()) {
+                    out().println("The copies lie well: nothing moves.");
+                } else {
+                    stepTable(moves).print(out());
+                }
+                out().flush();
+            }
+            return ExitCode.OK;
+        }
+        if (printsProgress()) {
+            stepTable(moves).print(out());
+            out().println();
+            out().flush();
+        }
+        confirm(yes, "Move these copies?");
+        for (Object move : moves) {
+            client.post("/cluster/copies", moveRequest(move));
+            if (noWait) {
+                break;
+            }
+            awaitMove(client, move);
+        }
+        printResult(
+                plan,
+                noWait
+                        ? "the cluster does the rest: see 'mainstay cluster status'"
+                        : "the copies are where they are to be");
+        return ExitCode.OK;
+    }
+
+    private static Map<String, Object> moveRequest(@Nullable Object move) {
+        Map<String, Object> request = new LinkedHashMap<>();
+        request.put("from", String.valueOf(CliJson.member(move, "from")));
+        request.put("to", String.valueOf(CliJson.member(move, "to")));
+        return request;
+    }
+
+    private boolean printsProgress() {
+        return !isJsonOutput() && !isQuiet();
+    }
+
+    private static TextTable nodeTable(@Nullable Object plan) {
+        TextTable table = new TextTable("node", "copies", "free disk", "journal", "busy");
+        for (Object each : CliJson.list(plan, "nodes")) {
+            table.row(
+                    CliJson.member(each, "name"),
+                    Boolean.TRUE.equals(CliJson.member(each, "copies")) ? "yes" : "no",
+                    mib(CliJson.member(each, "freeBytes")),
+                    mib(CliJson.member(each, "journalBytes")),
+                    CliJson.member(each, "busyPercent") + " %");
+        }
+        return table;
+    }
+
+    private static String mib(@Nullable Object bytes) {
+        return bytes instanceof Number nodeId && nodeId.longValue() >= 0
+                ? (nodeId.longValue() >> 20) + " MiB"
+                : "";
+    }
+
+    private static TextTable stepTable(List<?> moves) {
+        TextTable table = new TextTable("what happens");
+        for (Object move : moves) {
+            table.row(
+                    "The copies of %s go to %s: %s."
+                            .formatted(
+                                    CliJson.member(move, "fromName"),
+                                    CliJson.member(move, "toName"),
+                                    CliJson.member(move, "why")));
+            CliJson.list(move, "steps").forEach(table::row);
+        }
+        return table;
+    }
+
+    /// Until the first node has no copies any more.
+    private void awaitMove(AdminClient client, @Nullable Object move) {
+        String previousState = "";
+        int failedPolls = 0;
+        int pollsWithoutMove = 0;
+        while (true) {
+            Object cluster = null;
+            try {
+                cluster = client.get("/cluster");
+                failedPolls = 0;
+            } catch (CliException failure) {
+                if (failure.exitCode() == ExitCode.AUTH || ++failedPolls > MAX_FAILED_POLLS) {
+                    throw failure;
+                }
+            }
+            Object from = CliJson.member(move, "from");
+            boolean sourceReleased = Boolean.FALSE.equals(hasReplicas(cluster, from));
+            if (sourceReleased && Boolean.TRUE.equals(hasReplicas(cluster, CliJson.member(move, "to")))) {
+                return;
+            }
+            // A node that hears of changes late may not know the move yet.
+            pollsWithoutMove =
+                    cluster == null || sourceReleased || Objects.equals(CliJson.member(cluster, "movingFrom"), from)
+                            ? 0
+                            : pollsWithoutMove + 1;
+            if (pollsWithoutMove > MAX_POLLS_WITHOUT_MOVE) {
+                throw new CliException(
+                        ExitCode.CONFLICT,
+                        "the copies of %s stay there: somebody has taken the move back"
+                                .formatted(TextTable.text(CliJson.member(move, "fromName"))));
+            }
+            String state =
+                    CliJson.member(cluster, "moving") instanceof String message ? TextTable.printableMessage(message) : "";
+            if (printsProgress() && !state.isEmpty() && !state.equals(previousState)) {
+                out().println(state);
+                out().flush();
+                previousState = state;
+            }
+            try {
+                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CliException(ExitCode.INTERRUPTED, "the cluster goes on without you");
+            }
+        }
+    }
+
+    /// Whether a node has any; null if nobody says so.
+    private static @Nullable Object hasReplicas(@Nullable Object cluster, @Nullable Object nodeId) {
+        return CliJson.list(cluster, "nodes").stream()
+                .filter(each -> Objects.equals(CliJson.member(each, "node"), nodeId))
+                .findFirst()
+                .map(each -> CliJson.member(each, "copies"))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,84 @@
+package io.mainstay.cli.coordination;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.CliException;
+import io.mainstay.cli.ExitCode;
+
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Runs a program while it holds permits of a lock. The sub-class says how many of how many.
+abstract class AbstractLockCommand extends AdminCommand {
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock.")
+    private String name = "";
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "COMMAND",
+            description =
+                    "What runs while the lock is held, after --. It finds the token in MAINSTAY_TOKEN_OF_LOCK: whatever the lock guards should refuse a token below one that it has seen.")
+    private List<String> command = new ArrayList<>();
+
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            description = "Waits so long for the lock at most (default: for ever).")
+    private long waitSeconds = Long.MAX_VALUE / 1_000_000_000L;
+
+    @Option(
+            names = "--session",
+            paramLabel = "SECONDS",
+            description =
+                    "Others get the lock after so much silence of this process or its machine (default: ${DEFAULT-VALUE}).")
+    private int sessionSeconds = 15;
+
+    abstract int permits();
+
+    abstract int totalPermits();
+
+    /// For others to see.
+    String holderData() {
+        return "";
+    }
+
+    @Override
+    protected int run(AdminClient client) {
+        try (CliLockSession lock = new CliLockSession(client, name, sessionSeconds * 1_000)) {
+            long token = lock.acquire(permits(), totalPermits(), holderData(), waitSeconds);
+            return run(lock, token);
+        }
+    }
+
+    private int run(CliLockSession lock, long token) {
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        builder.environment().put("MAINSTAY_TOKEN_OF_LOCK", Long.toString(token));
+        Process process;
+        try {
+            process = builder.start();
+        } catch (IOException cause) {
+            throw new CliException(
+                    ExitCode.USAGE, "cannot run " + command.getFirst() + ": " + cause.getMessage());
+        }
+        lock.onLost(process::destroy);
+        try {
+            int code = process.waitFor();
+            if (lock.isLost()) {
+                throw new CliException(
+                        ExitCode.FAILED,
+                        "the node was silent for too long, others may have the lock: the program was ended");
+            }
+            return code;
+        } catch (InterruptedException stopped) {
+            process.destroy();
+            Thread.currentThread().interrupt();
+            return ExitCode.INTERRUPTED;
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.mainstay.cli.coordination;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.ExitCode;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// `mainstay filter delete`
+@Command(
+        name = "delete",
+        description = "Deletes a filter.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay filter delete products"})
+final class DeleteBloomFilterCommand extends AdminCommand {
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    private String name = "";
+
+    @Override
+    protected int run(AdminClient client) {
+        printResult(
+                client.delete("/coordination/filters/" + AdminClient.encodeSegment(name)),
+                name + " is deleted");
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,37 @@
+package io.mainstay.cli.coordination;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.CliJson;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// `mainstay cache get`
+@Command(
+        name = "get",
+        description = "Prints a text that is there; exit code 5 if it is not.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay cache get products 4711"})
+final class GetCacheEntryCommand extends AdminCommand {
+
+    @Parameters(index = "0", paramLabel = "CACHE", description = "Its name.")
+    private String cache = "";
+
+    @Parameters(index = "1", paramLabel = "KEY", description = "Which text.")
+    private String key = "";
+
+    static String path(String cache, String key) {
+        return "/coordination/caches/%s/%s"
+                .formatted(AdminClient.encodeSegment(cache), AdminClient.encodeSegment(key));
+    }
+
+    @Override
+    protected int run(AdminClient client) {
+        Object response = client.get(path(cache, key));
+        Object text = CliJson.member(response, "value");
+        printResult(response, text == null ? "(known not to exist)" : text.toString());
+        return ExitCode.OK;
+    }
+}

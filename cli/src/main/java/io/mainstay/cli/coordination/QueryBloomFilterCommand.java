@@ -1,0 +1,36 @@
+package io.mainstay.cli.coordination;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.CliJson;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// `mainstay filter has`
+@Command(
+        name = "has",
+        description =
+                "Says whether a key may have been added; exit code 1 if it certainly was not.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay filter has products 4711"})
+final class QueryBloomFilterCommand extends AdminCommand {
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    private String name = "";
+
+    @Parameters(index = "1", paramLabel = "KEY", description = "Which one.")
+    private String key = "";
+
+    @Override
+    protected int run(AdminClient client) {
+        Object response =
+                client.get(
+                        "/coordination/filters/%s?key=%s"
+                                .formatted(AdminClient.encodeSegment(name), AdminClient.encodeSegment(key)));
+        boolean mightContain = Boolean.TRUE.equals(CliJson.member(response, "mayHave"));
+        printResult(response, mightContain ? "perhaps" : "no");
+        return mightContain ? ExitCode.OK : ExitCode.FAILED;
+    }
+}

@@ -1,0 +1,52 @@
+package io.mainstay.cli.coordination;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.CliException;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.CliJson;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.util.Map;
+
+/// `mainstay cache set`
+@Command(
+        name = "set",
+        description = "Says what a text is from now on, for example before a rush.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay cache set products 4711 '{\"name\":\"lamp\"}' --seconds 3600"})
+final class SetCacheEntryCommand extends AdminCommand {
+
+    private static final int MILLIS_PER_SECOND = 1_000;
+
+    @Parameters(index = "0", paramLabel = "CACHE", description = "Its name.")
+    private String cache = "";
+
+    @Parameters(index = "1", paramLabel = "KEY", description = "Which text.")
+    private String key = "";
+
+    @Parameters(index = "2", paramLabel = "TEXT", description = "What it is.")
+    private String text = "";
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "How long it lasts, up to 24 days (default: ${DEFAULT-VALUE}).")
+    private int seconds = 600;
+
+    @Override
+    protected int run(AdminClient client) {
+        Object response =
+                client.put(
+                        GetCacheEntryCommand.path(cache, key),
+                        Map.of("value", text, "ttlMs", (long) seconds * MILLIS_PER_SECOND));
+        if (!Boolean.TRUE.equals(CliJson.member(response, "kept"))) {
+            throw new CliException(ExitCode.FAILED, "the cache cannot be changed now");
+        }
+        printResult(response, key + " is set");
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,36 @@
+package io.mainstay.cli.gateway;
+
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
+
+import org.jspecify.annotations.Nullable;
+
+/// What the node says after a change of the routes.
+final class RouteChangeSummary {
+
+    private RouteChangeSummary() {}
+
+    static String format(@Nullable Object response) {
+        StringBuilder summary =
+                new StringBuilder()
+                        .append(routeCount(response))
+                        .append(", revision ")
+                        .append(CliJson.member(response, "revision"));
+        for (String kind : new String[] {"added", "changed", "removed"}) {
+            int count = CliJson.list(response, kind).size();
+            if (count > 0) {
+                summary.append("; ").append(count).append(' ').append(kind);
+                if (count <= 5) {
+                    summary.append(" (").append(TextTable.text(CliJson.member(response, kind))).append(')');
+                }
+            }
+        }
+        return summary.toString();
+    }
+
+    /// How many there are, as people say it.
+    static String routeCount(@Nullable Object response) {
+        String count = String.valueOf(CliJson.member(response, "routes"));
+        return count + (count.equals("1") ? " route" : " routes");
+    }
+}

@@ -1,0 +1,32 @@
+package io.mainstay.cli.gateway;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `mainstay route`
+@Command(
+        name = "route",
+        description = "Routes of the gateway.",
+        subcommands = {
+            ListRoutesCommand.class,
+            ShowRouteCommand.class,
+            ImportRoutesCommand.class,
+            CreateRouteCommand.class,
+            DeleteRouteCommand.class,
+            ExplainRouteCommand.class,
+            RouteHistoryCommand.class,
+            RollbackRoutesCommand.class
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mainstay route import application.yml",
+            "  mainstay route explain http://localhost:8000/orders/42"
+        })
+public final class RouteCli {
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Shows this help.")
+    private boolean help;
+}

@@ -1,0 +1,26 @@
+package io.mainstay.cli.job;
+
+import io.mainstay.cli.CommandTree;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `mainstay job`
+@Command(
+        name = "job",
+        description = "Calls to services at set times, once each in the whole cluster.",
+        subcommands = {SetJobCommand.class, ListJobsCommand.class, RemoveJobCommand.class},
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay job set nightly-report '30 3 * * *' lb://reports/nightly"})
+public final class JobCli {
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Shows this help.")
+    private boolean help;
+
+    public static CommandTree addTo(CommandTree tree) {
+        return tree.add("job", JobCli::new);
+    }
+}

@@ -1,0 +1,23 @@
+package io.mainstay.cli.log;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `mainstay group`
+@Command(
+        name = "group",
+        description = "Consumer groups of topics, and how far they have read.",
+        subcommands = {ListConsumerGroupsCommand.class, ShowConsumerGroupCommand.class, ResetGroupOffsetsCommand.class},
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mainstay group show billing",
+            "  mainstay group reset billing orders --to earliest --dry-run"
+        })
+public final class ConsumerGroupCli {
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Shows this help.")
+    private boolean help;
+}

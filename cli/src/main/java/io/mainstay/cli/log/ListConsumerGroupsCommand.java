@@ -1,0 +1,42 @@
+package io.mainstay.cli.log;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `mainstay group list`
+@Command(
+        name = "list",
+        description = "Lists the consumer groups.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay group list"})
+final class ListConsumerGroupsCommand extends AdminCommand {
+
+    @Mixin private ListOptions listing = new ListOptions();
+
+    @Override
+    protected int run(AdminClient client) {
+        Object response = client.get("/messaging/groups");
+        show(response, () -> table(response));
+        return ExitCode.OK;
+    }
+
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("group", "state", "protocol");
+        for (Object item : CliJson.list(response, "items")) {
+            table.row(
+                    CliJson.member(item, "name"),
+                    CliJson.member(item, "state"),
+                    CliJson.member(item, "protocol"));
+        }
+        return table;
+    }
+}

@@ -1,0 +1,48 @@
+package io.mainstay.cli.log;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.TextTable;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/// `mainstay group show`
+@Command(
+        name = "show",
+        description = "Shows how far a consumer group has read, and how many records wait for it.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay group show billing --watch"})
+final class ShowConsumerGroupCommand extends AdminCommand {
+
+    @Parameters(index = "0", paramLabel = "GROUP", description = "Its name.")
+    private String name = "";
+
+    @Mixin private ListOptions listing = new ListOptions();
+
+    @Override
+    protected int run(AdminClient client) {
+        Object response = client.get("/messaging/groups/" + AdminClient.encodeSegment(name));
+        show(response, () -> table(response));
+        return ExitCode.OK;
+    }
+
+    private static TextTable table(@Nullable Object response) {
+        TextTable table = new TextTable("topic", "partition", "offset", "end", "lag");
+        for (Object item : CliJson.list(response, "positions")) {
+            table.row(
+                    CliJson.member(item, "topic"),
+                    CliJson.member(item, "partition"),
+                    CliJson.member(item, "offset"),
+                    CliJson.member(item, "end"),
+                    CliJson.member(item, "lag"));
+        }
+        return table;
+    }
+}

@@ -1,0 +1,26 @@
+package io.mainstay.cli.log;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `mainstay topic`
+@Command(
+        name = "topic",
+        description = "Topics, which Kafka's clients write and read.",
+        subcommands = {
+            ListTopicsCommand.class,
+            ShowTopicCommand.class,
+            PeekTopicCommand.class,
+            CreateTopicCommand.class,
+            DeleteTopicCommand.class
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay topic list"})
+public final class TopicCli {
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Shows this help.")
+    private boolean help;
+}

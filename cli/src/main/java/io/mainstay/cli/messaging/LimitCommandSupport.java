@@ -1,0 +1,24 @@
+package io.mainstay.cli.messaging;
+
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
+
+import org.jspecify.annotations.Nullable;
+
+/// What the commands on limits of virtual hosts and of users share.
+final class LimitCommandSupport {
+
+    static final String VHOST_LIMITS_PATH = "/messaging/vhost-limits";
+    static final String USER_LIMITS_PATH = "/messaging/user-limits";
+
+    private LimitCommandSupport() {}
+
+    /// @param of what is limited, as the items name it
+    static TextTable table(@Nullable Object response, String ownerField, String title) {
+        TextTable table = new TextTable(title, "limit", "most");
+        for (Object item : CliJson.list(response, "items")) {
+            table.row(CliJson.member(item, ownerField), CliJson.member(item, "limit"), CliJson.member(item, "most"));
+        }
+        return table;
+    }
+}

@@ -1,0 +1,115 @@
+package io.mainstay.cli.messaging;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.CliException;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.TextTable;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
+
+/// The bindings by which a further queue gets copies of what others get.
+///
+/// @param all path of all of a kind
+/// @param one path of one of a kind by its name
+record TailBindingPlanner(AdminClient client, UnaryOperator<String> collectionPath, BinaryOperator<String> resourcePath) {
+
+    /// A binding more would take messages away from the others there, as each goes to one of them.
+    private static final String CONSISTENT_HASH = "x-consistent-hash";
+
+    /// What an exchange routes, or what it routes by `keys`.
+    List<Map<String, Object>> forExchange(String exchange, List<String> keys) {
+        String type = routingType(exchange);
+        List<Map<String, Object>> bindings = new ArrayList<>();
+        for (String key : keys.isEmpty() ? catchAllKeys(exchange, type) : keys) {
+            bindings.add(binding(exchange, key, Map.of()));
+        }
+        if (bindings.isEmpty()) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND,
+                    "nothing is bound to the direct exchange "
+                            + TextTable.text(exchange)
+                            + ": name the routing keys with --key");
+        }
+        return bindings;
+    }
+
+    private Iterable<String> catchAllKeys(String exchange, String type) {
+        return switch (type) {
+            case "topic" -> List.of("#");
+            case "direct" -> {
+                TreeSet<String> keys = new TreeSet<>();
+                for (Object binding : bindings("source", exchange)) {
+                    keys.add(String.valueOf(CliJson.member(binding, "routingKey")));
+                }
+                yield keys;
+            }
+            // A fanout looks at nothing, and headers without arguments are there in every message.
+            default -> List.of("");
+        };
+    }
+
+    /// What is routed to a queue by its bindings.
+    List<Map<String, Object>> forQueue(String queue) {
+        client.get(resourcePath.apply("queues", queue));
+        List<Map<String, Object>> mirrored = new ArrayList<>();
+        for (Object binding : bindings("destination", queue)) {
+            String source = String.valueOf(CliJson.member(binding, "source"));
+            routingType(source);
+            mirrored.add(
+                    binding(
+                            source,
+                            String.valueOf(CliJson.member(binding, "routingKey")),
+                            CliJson.member(binding, "arguments")));
+        }
+        if (mirrored.isEmpty()) {
+            throw new CliException(
+                    ExitCode.NOT_FOUND,
+                    "only the default exchange leads to the queue "
+                            + TextTable.text(queue)
+                            + ", and no other queue can get what it brings: see 'mainstay peek'");
+        }
+        return mirrored;
+    }
+
+    private List<?> bindings(String side, String name) {
+        String path = collectionPath.apply("bindings") + "&" + side + "=" + AdminClient.encodeSegment(name);
+        return CliJson.list(client.get(path), "items");
+    }
+
+    /// How an exchange routes; a delayed one as what it stands for.
+    private String routingType(String exchange) {
+        Object response = client.get(resourcePath.apply("exchanges", exchange));
+        String declared = String.valueOf(CliJson.member(response, "type"));
+        String type =
+                declared.equals("x-delayed-message")
+                        ? String.valueOf(
+                                CliJson.member(CliJson.member(response, "arguments"), "x-delayed-type"))
+                        : declared;
+        if (type.equals(CONSISTENT_HASH)) {
+            throw new CliException(
+                    ExitCode.CONFLICT,
+                    "the exchange "
+                            + TextTable.text(exchange)
+                            + " gives each message to one of its queues: a further queue would take some away");
+        }
+        return type;
+    }
+
+    private static Map<String, Object> binding(
+            String source, String key, @Nullable Object arguments) {
+        Map<String, Object> binding = new LinkedHashMap<>();
+        binding.put("source", source);
+        binding.put("routingKey", key);
+        binding.put("arguments", arguments == null ? Map.of() : arguments);
+        return binding;
+    }
+}

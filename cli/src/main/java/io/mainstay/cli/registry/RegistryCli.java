@@ -1,0 +1,33 @@
+package io.mainstay.cli.registry;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `mainstay registry`
+@Command(
+        name = "registry",
+        description = "Services and their instances.",
+        subcommands = {
+            ListNamespacesCommand.class,
+            ListServicesCommand.class,
+            ListInstancesCommand.class,
+            ShowInstanceCommand.class,
+            WatchRegistryCommand.class,
+            ListSubscribersCommand.class,
+            RegisterInstanceCommand.class,
+            DeregisterInstanceCommand.class,
+            OverrideInstanceStatusCommand.class,
+            SetInstanceWeightCommand.class,
+            EvictionProtectionCommand.class,
+            EvictProtectedInstancesCommand.class
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay registry services", "  mainstay registry watch"})
+public final class RegistryCli {
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Shows this help.")
+    private boolean help;
+}

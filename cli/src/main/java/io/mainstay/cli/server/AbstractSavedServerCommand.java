@@ -1,0 +1,39 @@
+package io.mainstay.cli.server;
+
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.SavedServerStore;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+
+/// A command on the saved servers alone: no node is asked.
+abstract class AbstractSavedServerCommand implements Callable<Integer> {
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Shows this help.")
+    private boolean help;
+
+    @Spec private @Nullable CommandSpec spec;
+
+    @Override
+    public final Integer call() {
+        CommandSpec injected = spec;
+        if (injected == null) {
+            throw new IllegalStateException("the command was not made by its command line");
+        }
+        PrintWriter out = injected.commandLine().getOut();
+        run(SavedServerStore.load(), out);
+        out.flush();
+        return ExitCode.OK;
+    }
+
+    abstract void run(SavedServerStore saved, PrintWriter out);
+}

@@ -1,0 +1,68 @@
+package io.mainstay.cli.transactions;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.CliException;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.CliJson;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.util.Map;
+
+/// `mainstay transaction retry`
+@Command(
+        name = "retry",
+        description = "Calls at once what waits for another try, also what is parked.",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mainstay transaction retry order-4711",
+            "  mainstay transaction retry --all      after a service was out of order"
+        })
+final class RetryTransactionCommand extends AdminCommand {
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "GID",
+            description = "Names the transaction.")
+    private String gid = "";
+
+    @Option(names = "--all", description = "All that wait, 1000 at a time.")
+    private boolean all;
+
+    @Override
+    protected int run(AdminClient client) {
+        if (all == !gid.isEmpty()) {
+            throw new CliException(ExitCode.USAGE, "name a transaction, or give --all");
+        }
+        if (!all) {
+            Object response = retry(client, gid);
+            printResult(response, "what waited in " + gid + " is called again");
+            return ExitCode.OK;
+        }
+        int count = 0;
+        for (Object each :
+                CliJson.list(client.get("/transactions?state=held_up&limit=1000"), "items")) {
+            try {
+                retry(client, String.valueOf(CliJson.member(each, "gid")));
+                count++;
+            } catch (CliException failure) {
+                if (failure.exitCode() != ExitCode.CONFLICT && failure.exitCode() != ExitCode.NOT_FOUND) {
+                    throw failure;
+                }
+                // It has gone on by itself.
+            }
+        }
+        printResult(Map.of("retried", count), count + " transactions are called again");
+        return ExitCode.OK;
+    }
+
+    private static @Nullable Object retry(AdminClient client, String gid) {
+        return client.post("/transactions/" + AdminClient.encodeSegment(gid) + "/retry", Map.of());
+    }
+}

@@ -1,0 +1,36 @@
+package io.mainstay.cli.transactions;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.CliJson;
+
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// What an operator does to one transaction, and why.
+abstract class TransactionOperationCommand extends AdminCommand {
+
+    @Parameters(index = "0", paramLabel = "GID", description = "Names the transaction.")
+    private String gid = "";
+
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            required = true,
+            description = "Why, for those who look later.")
+    private String reason = "";
+
+    /// @param what the call of the admin API
+    /// @param more fields beside the reason
+    final int operate(AdminClient client, String operation, Map<String, String> extraFields) {
+        Map<String, Object> body = new LinkedHashMap<>(extraFields);
+        body.put("reason", reason);
+        Object response = client.post("/transactions/" + AdminClient.encodeSegment(gid) + "/" + operation, body);
+        printResult(response, gid + " is " + CliJson.member(response, "status"));
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,49 @@
+package io.mainstay.cli.user;
+
+import io.mainstay.cli.CliException;
+import io.mainstay.cli.ExitCode;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Option;
+
+import java.io.Console;
+
+/// Where a new password comes from: typed, from `MAINSTAY_NEW_PASSWORD`, or made by the node. Never an argument: those stand in the
+/// shell's history, and everybody on the machine can read them.
+public final class NewPasswordOptions {
+
+    /// The environment's name for it.
+    public static final String ENV_VARIABLE = "MAINSTAY_NEW_PASSWORD";
+
+    @Option(
+            names = "--prompt",
+            description = "Asks for the new password, instead of a random one that is shown once.")
+    private boolean prompt;
+
+    /// The password that was chosen, or null for a random one.
+    public @Nullable String read(String user) {
+        if (!prompt) {
+            String given = System.getenv(ENV_VARIABLE);
+            return given == null || given.isEmpty() ? null : given;
+        }
+        Console console = System.console();
+        if (console == null || !console.isTerminal()) {
+            throw new CliException(
+                    ExitCode.USAGE, "--prompt needs a terminal; elsewhere set " + ENV_VARIABLE);
+        }
+        String first = promptFor(console, "New password of " + user + ": ");
+        if (!first.equals(promptFor(console, "The same again: "))) {
+            throw new CliException(ExitCode.USAGE, "the two passwords differ; nothing was changed");
+        }
+        return first;
+    }
+
+    private static String promptFor(Console console, String promptText) {
+        char[] typed = console.readPassword("%s", promptText);
+        if (typed == null || typed.length == 0) {
+            throw new CliException(ExitCode.USAGE, "no password; nothing was changed");
+        }
+        return new String(typed);
+    }
+}
