@@ -67,7 +67,7 @@ public record ClientOptions(
         private String description = "";
         private Credentials credentials = Credentials.NONE;
         private @Nullable Tls tls;
-        private Duration beat = Duration.ofSeconds(1);
+        private Duration heartbeat = Duration.ofSeconds(1);
         private Duration lease = Duration.ofSeconds(5);
         private Duration grace = Duration.ofSeconds(2);
         private Duration maxBackOff = Duration.ofSeconds(5);
@@ -101,24 +101,24 @@ public record ClientOptions(
             return this;
         }
 
-        public Builder credentials(Credentials who) {
-            credentials = who;
+        public Builder credentials(Credentials value) {
+            credentials = value;
             return this;
         }
 
-        public Builder tls(Tls encryption) {
-            tls = encryption;
+        public Builder tls(Tls value) {
+            tls = value;
             return this;
         }
 
         /// @param interval 100 ms or more
         public Builder beat(Duration interval) {
-            beat = interval;
+            heartbeat = interval;
             return this;
         }
 
-        public Builder lease(Duration silence) {
-            lease = silence;
+        public Builder lease(Duration duration) {
+            lease = duration;
             return this;
         }
 
@@ -138,8 +138,8 @@ public record ClientOptions(
             return this;
         }
 
-        public Builder listener(ClientListener told) {
-            listener = told;
+        public Builder listener(ClientListener value) {
+            listener = value;
             return this;
         }
 
@@ -152,7 +152,7 @@ public record ClientOptions(
                     description,
                     credentials,
                     tls,
-                    beat,
+                    heartbeat,
                     lease,
                     grace,
                     maxBackOff,

@@ -16,10 +16,10 @@ public final class Credentials {
     }
 
     public static Credentials basic(String user, String password) {
-        String both = user + ":" + password;
+        String userAndPassword = user + ":" + password;
         String value =
                 "Basic "
-                        + Base64.getEncoder().encodeToString(both.getBytes(StandardCharsets.UTF_8));
+                        + Base64.getEncoder().encodeToString(userAndPassword.getBytes(StandardCharsets.UTF_8));
         return new Credentials(() -> value);
     }
 

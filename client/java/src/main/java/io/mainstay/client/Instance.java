@@ -125,8 +125,8 @@ public record Instance(
             return this;
         }
 
-        public Builder weight(int share) {
-            weight = share;
+        public Builder weight(int value) {
+            weight = value;
             return this;
         }
 
@@ -150,8 +150,8 @@ public record Instance(
             return this;
         }
 
-        public Builder status(InstanceStatus first) {
-            status = first;
+        public Builder status(InstanceStatus value) {
+            status = value;
             return this;
         }
 

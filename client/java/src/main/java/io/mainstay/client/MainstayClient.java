@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class MainstayClient implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MainstayClient.class);
 
-    private static final long GOODBYE_MS = 2_500;
+    private static final long SHUTDOWN_STEP_TIMEOUT_MS = 2_500;
 
     private final ThreadLoop loop;
     private final Callbacks callbacks;
@@ -71,7 +71,7 @@ public final class MainstayClient implements AutoCloseable {
     /// Names of all services of the namespace that have instances, in lower case; fails with [RefusedException] while no node is
     /// connected.
     public CompletableFuture<List<String>> services() {
-        return closed.get() ? over() : link.services();
+        return closed.get() ? closedFailure() : link.services();
     }
 
     /// Views of everything that is subscribed to.
@@ -86,10 +86,10 @@ public final class MainstayClient implements AutoCloseable {
     /// Takes everything that is registered out of traffic; the end of the client then cancels it at once. Fails while no node is
     /// connected.
     public CompletableFuture<Void> drain() {
-        return closed.get() ? over() : link.drain();
+        return closed.get() ? closedFailure() : link.drain();
     }
 
-    private static <T> CompletableFuture<T> over() {
+    private static <T> CompletableFuture<T> closedFailure() {
         return CompletableFuture.failedFuture(new RefusedException("The client was closed."));
     }
 
@@ -101,13 +101,13 @@ public final class MainstayClient implements AutoCloseable {
             return;
         }
         if (loop.isCurrent()) {
-            ThreadLoop.daemon("mainstay-goodbye").newThread(this::goodbye).start();
+            ThreadLoop.daemon("mainstay-goodbye").newThread(this::shutDown).start();
         } else {
-            goodbye();
+            shutDown();
         }
     }
 
-    private void goodbye() {
+    private void shutDown() {
         if (link.state().connected()) {
             await(link.drain(), "The node did not confirm the drain");
         }
@@ -116,13 +116,13 @@ public final class MainstayClient implements AutoCloseable {
         callbacks.close();
     }
 
-    private static void await(CompletableFuture<Void> step, String otherwise) {
+    private static void await(CompletableFuture<Void> step, String failureMessage) {
         try {
-            step.get(GOODBYE_MS, TimeUnit.MILLISECONDS);
+            step.get(SHUTDOWN_STEP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.info("{}: {}", otherwise, e.toString());
+            LOG.info("{}: {}", failureMessage, e.toString());
         }
     }
 }

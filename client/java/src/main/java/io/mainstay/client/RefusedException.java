@@ -6,7 +6,7 @@ import java.io.Serial;
 public final class RefusedException extends RuntimeException {
     @Serial private static final long serialVersionUID = 1L;
 
-    public RefusedException(String sentence) {
-        super(sentence);
+    public RefusedException(String message) {
+        super(message);
     }
 }

@@ -22,17 +22,17 @@ public record Selector(Set<String> zones, Map<String, String> labels) {
         labels = Map.copyOf(labels);
         long bytes =
                 labels.entrySet().stream()
-                        .mapToLong(e -> utf8(e.getKey()) + utf8(e.getValue()))
+                        .mapToLong(e -> utf8Length(e.getKey()) + utf8Length(e.getValue()))
                         .sum();
         if (Math.max(zones.size(), labels.size()) > MAX_NAMES
-                || Math.max(bytes, zones.stream().mapToLong(Selector::utf8).sum()) > MAX_BYTES) {
+                || Math.max(bytes, zones.stream().mapToLong(Selector::utf8Length).sum()) > MAX_BYTES) {
             throw new IllegalArgumentException(
                     "A selector has at most %d zones and %d labels, and %d bytes of either."
                             .formatted(MAX_NAMES, MAX_NAMES, MAX_BYTES));
         }
     }
 
-    private static long utf8(String text) {
+    private static long utf8Length(String text) {
         return text.getBytes(java.nio.charset.StandardCharsets.UTF_8).length;
     }
 

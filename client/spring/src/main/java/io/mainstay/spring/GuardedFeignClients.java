@@ -51,22 +51,22 @@ public final class GuardedFeignClients implements Capability, Ordered {
     private Response call(Client client, Request request, Request.Options options)
             throws IOException {
         String service = URI.create(request.url()).getHost();
-        Request.Options bounded = within(calls.policy(service), options);
+        Request.Options bounded = withTimeouts(calls.policy(service), options);
         return calls.call(
                 service,
                 request.httpMethod().name(),
-                () -> client.execute(told(request), bounded),
+                () -> client.execute(withCallHeaders(request), bounded),
                 Response::status,
-                instead ->
+                fallback ->
                         Response.builder()
                                 .request(request)
-                                .status(instead.status())
-                                .headers(Map.of("Content-Type", List.of(instead.type())))
-                                .body(instead.body(), StandardCharsets.UTF_8)
+                                .status(fallback.status())
+                                .headers(Map.of("Content-Type", List.of(fallback.type())))
+                                .body(fallback.body(), StandardCharsets.UTF_8)
                                 .build());
     }
 
-    private static Request told(Request request) {
+    private static Request withCallHeaders(Request request) {
         Map<String, Collection<String>> headers = new LinkedHashMap<>(request.headers());
         GuardedCalls.headers().forEach((name, value) -> headers.put(name, List.of(value)));
         return Request.create(
@@ -78,22 +78,22 @@ public final class GuardedFeignClients implements Capability, Ordered {
                 request.requestTemplate());
     }
 
-    private static Request.Options within(CallPolicy policy, Request.Options options) {
+    private static Request.Options withTimeouts(CallPolicy policy, Request.Options options) {
         long leftMs = ServedRequest.current().leftMs();
-        long mostMs =
+        long maxMs =
                 leftMs == Long.MAX_VALUE
                         ? policy.totalMs()
-                        : shorter(policy.totalMs(), Math.max(1, leftMs));
+                        : minTimeout(policy.totalMs(), Math.max(1, leftMs));
         return new Request.Options(
-                shorter(policy.connectMs(), options.connectTimeoutMillis()),
+                minTimeout(policy.connectMs(), options.connectTimeoutMillis()),
                 TimeUnit.MILLISECONDS,
-                shorter(shorter(policy.answerMs(), mostMs), options.readTimeoutMillis()),
+                minTimeout(minTimeout(policy.answerMs(), maxMs), options.readTimeoutMillis()),
                 TimeUnit.MILLISECONDS,
                 options.isFollowRedirects());
     }
 
     /// Of two bounds, 0 being none.
-    private static long shorter(long one, long other) {
+    private static long minTimeout(long one, long other) {
         return one == 0 || other == 0 ? Math.max(one, other) : Math.min(one, other);
     }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// Calls by name of `RestTemplate`, `RestClient` and interface clients, under the policy of the gateway's route to that service. Each attempt chooses an instance anew.
 final class GuardedLoadBalancerClient implements LoadBalancerClient {
 
-    private static final int GOOD = 200;
+    private static final int HTTP_OK = 200;
 
     private final LoadBalancerClient balancer;
     private final GuardedCalls calls;
@@ -61,27 +61,27 @@ final class GuardedLoadBalancerClient implements LoadBalancerClient {
                     method,
                     attempt,
                     GuardedLoadBalancerClient::status,
-                    GuardedLoadBalancerClient::instead);
+                    GuardedLoadBalancerClient::fallbackResponse);
         } catch (IllegalStateException noInstance) {
             CallPolicy.Fallback fallback = calls.policy(serviceId).fallback();
             if (fallback == null) {
                 throw noInstance;
             }
-            return instead(fallback);
+            return fallbackResponse(fallback);
         }
     }
 
     /// Requests of HTTP have answers of HTTP.
     @SuppressWarnings("unchecked")
-    private static <T> T instead(CallPolicy.Fallback fallback) {
-        return (T) new FallbackAnswer(fallback);
+    private static <T> T fallbackResponse(CallPolicy.Fallback fallback) {
+        return (T) new FallbackHttpResponse(fallback);
     }
 
-    private static int status(@Nullable Object answer) {
+    private static int status(@Nullable Object response) {
         try {
-            return answer instanceof ClientHttpResponse http ? http.getStatusCode().value() : GOOD;
-        } catch (IOException broken) {
-            throw new UncheckedIOException(broken);
+            return response instanceof ClientHttpResponse http ? http.getStatusCode().value() : HTTP_OK;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

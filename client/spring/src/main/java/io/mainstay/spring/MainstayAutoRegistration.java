@@ -36,7 +36,7 @@ public final class MainstayAutoRegistration implements SmartLifecycle {
     private boolean ready;
 
     /// What [ApplicationHealth] said last.
-    private InstanceStatus healthy = InstanceStatus.UP;
+    private InstanceStatus healthStatus = InstanceStatus.UP;
 
     /// @param health `null`: nothing is checked
     MainstayAutoRegistration(
@@ -72,7 +72,7 @@ public final class MainstayAutoRegistration implements SmartLifecycle {
             running = true;
             draining = false;
             registry.register(registration);
-            tell();
+            reportStatus();
         }
         context.publishEvent(new InstanceRegisteredEvent<>(this, properties));
     }
@@ -88,7 +88,7 @@ public final class MainstayAutoRegistration implements SmartLifecycle {
         }
         if (registry.drain()) {
             // For calls of clients that were told a moment ago, and for those that poll.
-            pause(properties.getDrainWait());
+            sleep(properties.getDrainWait());
         }
         registry.deregister(registration);
     }
@@ -104,31 +104,31 @@ public final class MainstayAutoRegistration implements SmartLifecycle {
         if (!ready && running && !draining) {
             registry.setOwnStatus(InstanceStatus.OUT_OF_SERVICE);
         }
-        tell();
+        reportStatus();
     }
 
     /// Looks at the health of the application. Not while the registry is away: its own absence is part of that health.
     ///
     /// @param connected whether a node would hear of a change
-    void lookAtHealth(boolean connected) {
+    void checkHealth(boolean connected) {
         ApplicationHealth checks = health;
         if (checks == null || !connected || !isRunning()) {
             return;
         }
         InstanceStatus found = checks.look();
         synchronized (this) {
-            healthy = found;
-            tell();
+            healthStatus = found;
+            reportStatus();
         }
     }
 
-    private void tell() {
+    private void reportStatus() {
         if (running && !draining && ready) {
-            registry.setOwnStatus(healthy);
+            registry.setOwnStatus(healthStatus);
         }
     }
 
-    private static void pause(Duration time) {
+    private static void sleep(Duration time) {
         try {
             Thread.sleep(time.toMillis());
         } catch (InterruptedException e) {

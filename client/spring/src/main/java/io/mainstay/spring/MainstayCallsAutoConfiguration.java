@@ -55,12 +55,12 @@ public class MainstayCallsAutoConfiguration {
             return new GuardedCalls(policies::of);
         }
         // No bean: with one Spring Boot would make no executor for the application.
-        Executor threads = Executors.newCachedThreadPool(MainstayCallsAutoConfiguration::thread);
-        TaskDecorator carries = decorator.getIfUnique(() -> task -> task);
-        return new GuardedCalls(policies::of, task -> threads.execute(carries.decorate(task)));
+        Executor threads = Executors.newCachedThreadPool(MainstayCallsAutoConfiguration::newDaemonThread);
+        TaskDecorator taskDecorator = decorator.getIfUnique(() -> task -> task);
+        return new GuardedCalls(policies::of, task -> threads.execute(taskDecorator.decorate(task)));
     }
 
-    private static Thread thread(Runnable task) {
+    private static Thread newDaemonThread(Runnable task) {
         Thread thread = new Thread(task, "mainstay-call");
         thread.setDaemon(true);
         return thread;
@@ -83,14 +83,14 @@ public class MainstayCallsAutoConfiguration {
     @Bean
     LoadBalancerRequestTransformer mainstayCallHeaders() {
         return (request, instance) -> {
-            Map<String, String> more = GuardedCalls.headers();
-            return more.isEmpty() ? request : new ToldRequest(request, more);
+            Map<String, String> headers = GuardedCalls.headers();
+            return headers.isEmpty() ? request : new ExtraHeadersRequest(request, headers);
         };
     }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
-    static class Servlets {
+    static class ServletConfiguration {
 
         @Bean
         ServedRequestFilter mainstayServedRequests() {
@@ -100,17 +100,17 @@ public class MainstayCallsAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
-    static class ReactiveServers {
+    static class ReactiveServerConfiguration {
 
         @Bean
-        ServedExchangeFilter mainstayServedExchanges() {
-            return new ServedExchangeFilter();
+        ServedRequestWebFilter mainstayServedExchanges() {
+            return new ServedRequestWebFilter();
         }
     }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({LoadBalancedExchangeFilterFunction.class, WebClient.class})
-    static class WebClients {
+    static class WebClientConfiguration {
 
         @Bean
         static BeanPostProcessor mainstayGuardedExchanges(ObjectProvider<GuardedCalls> calls) {
@@ -118,7 +118,7 @@ public class MainstayCallsAutoConfiguration {
                 @Override
                 public Object postProcessAfterInitialization(Object bean, String name) {
                     return bean instanceof LoadBalancedExchangeFilterFunction balancer
-                            ? GuardedExchanges.guard(balancer, calls.getObject())
+                            ? GuardedExchangeFilter.guard(balancer, calls.getObject())
                             : bean;
                 }
             };
@@ -127,7 +127,7 @@ public class MainstayCallsAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({Capability.class, FeignBlockingLoadBalancerClient.class})
-    static class FeignClients {
+    static class FeignConfiguration {
 
         @Bean
         GuardedFeignClients mainstayGuardedFeignClients(GuardedCalls calls) {

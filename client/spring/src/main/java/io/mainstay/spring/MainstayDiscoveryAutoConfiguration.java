@@ -22,30 +22,30 @@ import org.springframework.context.annotation.Configuration;
 public class MainstayDiscoveryAutoConfiguration {
 
     @Bean(destroyMethod = "close")
-    Background mainstayBackground() {
-        return new Background();
+    BackgroundScheduler mainstayBackground() {
+        return new BackgroundScheduler();
     }
 
     @Bean
-    Heartbeat mainstayHeartbeat(ApplicationContext context, Background background) {
-        return new Heartbeat(context, background);
+    HeartbeatEventPublisher mainstayHeartbeat(ApplicationContext context, BackgroundScheduler background) {
+        return new HeartbeatEventPublisher(context, background);
     }
 
     @Bean(destroyMethod = "close")
     ServiceViews mainstayServiceViews(
-            MainstayClient client, MainstayDiscoveryProperties properties, Heartbeat heartbeat) {
+            MainstayClient client, MainstayDiscoveryProperties properties, HeartbeatEventPublisher heartbeat) {
         return new ServiceViews(client, properties.getFirstViewTimeout(), heartbeat);
     }
 
     @Bean
-    ServiceCatalog mainstayServiceCatalog(
+    ServiceNameCatalog mainstayServiceCatalog(
             MainstayClient client,
-            Heartbeat heartbeat,
-            Background background,
+            HeartbeatEventPublisher heartbeat,
+            BackgroundScheduler background,
             MainstayDiscoveryProperties properties) {
-        ServiceCatalog catalog = new ServiceCatalog(client, heartbeat);
-        background.every(
-                properties.getCatalogInterval(), "the question for service names", catalog::names);
+        ServiceNameCatalog catalog = new ServiceNameCatalog(client, heartbeat);
+        background.schedulePeriodic(
+                properties.getCatalogInterval(), "the question for service names", catalog::fetchNames);
         return catalog;
     }
 
@@ -58,7 +58,7 @@ public class MainstayDiscoveryAutoConfiguration {
         @ConditionalOnMissingBean
         MainstayDiscoveryClient mainstayDiscoveryClient(
                 ServiceViews views,
-                ServiceCatalog catalog,
+                ServiceNameCatalog catalog,
                 MainstayDiscoveryProperties properties) {
             return new MainstayDiscoveryClient(views, catalog, properties.getOrder());
         }
@@ -73,7 +73,7 @@ public class MainstayDiscoveryAutoConfiguration {
         @ConditionalOnMissingBean
         MainstayReactiveDiscoveryClient mainstayReactiveDiscoveryClient(
                 ServiceViews views,
-                ServiceCatalog catalog,
+                ServiceNameCatalog catalog,
                 MainstayDiscoveryProperties properties) {
             return new MainstayReactiveDiscoveryClient(views, catalog, properties.getOrder());
         }

@@ -8,10 +8,10 @@ import java.util.List;
 /// Discovery for code that may block: it does so at the first question about a service only, and for names.
 public final class MainstayDiscoveryClient implements DiscoveryClient {
     private final ServiceViews views;
-    private final ServiceCatalog catalog;
+    private final ServiceNameCatalog catalog;
     private final int order;
 
-    MainstayDiscoveryClient(ServiceViews views, ServiceCatalog catalog, int order) {
+    MainstayDiscoveryClient(ServiceViews views, ServiceNameCatalog catalog, int order) {
         this.views = views;
         this.catalog = catalog;
         this.order = order;
@@ -29,7 +29,7 @@ public final class MainstayDiscoveryClient implements DiscoveryClient {
 
     @Override
     public List<String> getServices() {
-        return catalog.names();
+        return catalog.fetchNames();
     }
 
     @Override

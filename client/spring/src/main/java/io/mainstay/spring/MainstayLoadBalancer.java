@@ -30,7 +30,7 @@ public final class MainstayLoadBalancer implements ReactorServiceInstanceLoadBal
     @Override
     @SuppressWarnings("rawtypes") // As the interface has it.
     public Mono<Response<ServiceInstance>> choose(Request request) {
-        return views.known(serviceId).then(Mono.fromSupplier(() -> pick(request)));
+        return views.whenKnown(serviceId).then(Mono.fromSupplier(() -> pick(request)));
     }
 
     private Response<ServiceInstance> pick(Request<?> request) {

@@ -48,8 +48,8 @@ public class MainstayLoadBalancerClientConfiguration {
 
     @Bean
     @ConditionalOnBean(MainstayLoadBalancer.class)
-    CallOutcomes mainstayCallOutcomes() {
-        return new CallOutcomes();
+    CallOutcomeReporter mainstayCallOutcomes() {
+        return new CallOutcomeReporter();
     }
 
     private static String service(Environment environment) {

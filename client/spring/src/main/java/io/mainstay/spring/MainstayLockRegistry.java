@@ -17,12 +17,12 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Spring Integration's locks, kept by the nodes. A lock is reentrant, as Spring's are: threads of this process take turns here, and one of them at a time asks a node.
 public class MainstayLockRegistry implements LockRegistry {
 
-    private static final Duration FOR_EVER = Duration.ofDays(10_000);
+    private static final Duration FOREVER = Duration.ofDays(10_000);
 
     private final LockClient client;
 
     /// Those that somebody has or wants.
-    private final ConcurrentHashMap<String, Shared> inUse = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, LocalLockState> inUse = new ConcurrentHashMap<>();
 
     public MainstayLockRegistry(LockClient client) {
         this.client = client;
@@ -31,12 +31,12 @@ public class MainstayLockRegistry implements LockRegistry {
     /// @param lockKey its text is the lock's name
     @Override
     public FencedLock obtain(Object lockKey) {
-        return new Named(String.valueOf(lockKey));
+        return new ReentrantFencedLock(String.valueOf(lockKey));
     }
 
     /// What the threads of this process share of a lock.
-    private static final class Shared {
-        private final ReentrantLock turn = new ReentrantLock();
+    private static final class LocalLockState {
+        private final ReentrantLock localLock = new ReentrantLock();
 
         /// Threads that have or want it. Changed within [ConcurrentHashMap#compute].
         private int users;
@@ -45,73 +45,73 @@ public class MainstayLockRegistry implements LockRegistry {
         private @Nullable HeldLock held;
     }
 
-    private final class Named implements FencedLock {
+    private final class ReentrantFencedLock implements FencedLock {
         private final String name;
 
-        Named(String name) {
+        ReentrantFencedLock(String name) {
             this.name = name;
         }
 
-        private Shared enter() {
+        private LocalLockState retainState() {
             return inUse.compute(
                     name,
-                    (same, before) -> {
-                        Shared shared = before == null ? new Shared() : before;
-                        shared.users++;
-                        return shared;
+                    (key, before) -> {
+                        LocalLockState state = before == null ? new LocalLockState() : before;
+                        state.users++;
+                        return state;
                     });
         }
 
-        private void leave() {
-            inUse.computeIfPresent(name, (same, shared) -> --shared.users == 0 ? null : shared);
+        private void releaseState() {
+            inUse.computeIfPresent(name, (key, state) -> --state.users == 0 ? null : state);
         }
 
-        private @Nullable Shared mine() {
-            Shared shared = inUse.get(name);
-            return shared != null && shared.turn.isHeldByCurrentThread() ? shared : null;
+        private @Nullable LocalLockState stateIfOwner() {
+            LocalLockState state = inUse.get(name);
+            return state != null && state.localLock.isHeldByCurrentThread() ? state : null;
         }
 
-        private boolean take(Duration wait) throws InterruptedException {
-            Shared shared = enter();
-            boolean got = false;
-            long began = System.nanoTime();
+        private boolean acquire(Duration wait) throws InterruptedException {
+            LocalLockState state = retainState();
+            boolean acquired = false;
+            long startNanos = System.nanoTime();
             try {
-                if (!shared.turn.tryLock(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+                if (!state.localLock.tryLock(wait.toNanos(), TimeUnit.NANOSECONDS)) {
                     return false;
                 }
                 try {
-                    HeldLock has = shared.held;
-                    if (has == null) {
-                        Duration left = wait.minusNanos(System.nanoTime() - began);
+                    HeldLock current = state.held;
+                    if (current == null) {
+                        Duration remaining = wait.minusNanos(System.nanoTime() - startNanos);
                         Optional<HeldLock> taken =
-                                client.tryLock(name, left.isNegative() ? Duration.ZERO : left);
-                        shared.held = taken.orElse(null);
-                        got = taken.isPresent();
+                                client.tryLock(name, remaining.isNegative() ? Duration.ZERO : remaining);
+                        state.held = taken.orElse(null);
+                        acquired = taken.isPresent();
                     } else {
-                        got = has.isHeld();
+                        acquired = current.isHeld();
                     }
                 } finally {
-                    if (!got) {
-                        shared.turn.unlock();
+                    if (!acquired) {
+                        state.localLock.unlock();
                     }
                 }
-                if (!got && shared.turn.isHeldByCurrentThread()) {
-                    forget(shared);
+                if (!acquired && state.localLock.isHeldByCurrentThread()) {
+                    clearLostLock(state);
                 }
-                return got;
+                return acquired;
             } finally {
-                if (!got) {
-                    leave();
+                if (!acquired) {
+                    releaseState();
                 }
             }
         }
 
         /// It was lost while this thread had it: nothing of that is left.
-        private void forget(Shared shared) {
-            shared.held = null;
-            while (shared.turn.isHeldByCurrentThread()) {
-                shared.turn.unlock();
-                leave();
+        private void clearLostLock(LocalLockState state) {
+            state.held = null;
+            while (state.localLock.isHeldByCurrentThread()) {
+                state.localLock.unlock();
+                releaseState();
             }
         }
 
@@ -120,10 +120,10 @@ public class MainstayLockRegistry implements LockRegistry {
             boolean interrupted = false;
             while (true) {
                 try {
-                    if (take(FOR_EVER)) {
+                    if (acquire(FOREVER)) {
                         break;
                     }
-                } catch (InterruptedException later) {
+                } catch (InterruptedException e) {
                     interrupted = true;
                 }
             }
@@ -134,7 +134,7 @@ public class MainstayLockRegistry implements LockRegistry {
 
         @Override
         public void lockInterruptibly() throws InterruptedException {
-            while (!take(FOR_EVER)) {
+            while (!acquire(FOREVER)) {
                 Thread.onSpinWait();
             }
         }
@@ -142,8 +142,8 @@ public class MainstayLockRegistry implements LockRegistry {
         @Override
         public boolean tryLock() {
             try {
-                return take(Duration.ZERO);
-            } catch (InterruptedException stopped) {
+                return acquire(Duration.ZERO);
+            } catch (InterruptedException interruption) {
                 Thread.currentThread().interrupt();
                 return false;
             }
@@ -151,38 +151,38 @@ public class MainstayLockRegistry implements LockRegistry {
 
         @Override
         public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-            return take(Duration.ofNanos(unit.toNanos(Math.max(0, time))));
+            return acquire(Duration.ofNanos(unit.toNanos(Math.max(0, time))));
         }
 
         /// @throws ConcurrentModificationException if others may have had the lock meanwhile
         @Override
         public void unlock() {
-            Shared shared = mine();
-            HeldLock held = shared == null ? null : shared.held;
-            if (shared == null || held == null) {
+            LocalLockState state = stateIfOwner();
+            HeldLock held = state == null ? null : state.held;
+            if (state == null || held == null) {
                 throw new IllegalMonitorStateException(
                         "this thread does not hold the lock " + name);
             }
             if (!held.isHeld()) {
-                forget(shared);
+                clearLostLock(state);
                 throw new ConcurrentModificationException(
                         "the lock " + name + " was lost: others may have had it");
             }
             try {
-                if (shared.turn.getHoldCount() == 1) {
-                    shared.held = null;
+                if (state.localLock.getHoldCount() == 1) {
+                    state.held = null;
                     held.close();
                 }
             } finally {
-                shared.turn.unlock();
-                leave();
+                state.localLock.unlock();
+                releaseState();
             }
         }
 
         @Override
         public long token() {
-            Shared shared = mine();
-            HeldLock held = shared == null ? null : shared.held;
+            LocalLockState state = stateIfOwner();
+            HeldLock held = state == null ? null : state.held;
             if (held == null) {
                 throw new IllegalMonitorStateException(
                         "this thread does not hold the lock " + name);

@@ -10,10 +10,10 @@ import reactor.core.scheduler.Schedulers;
 /// Discovery for code that must not block.
 public final class MainstayReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     private final ServiceViews views;
-    private final ServiceCatalog catalog;
+    private final ServiceNameCatalog catalog;
     private final int order;
 
-    MainstayReactiveDiscoveryClient(ServiceViews views, ServiceCatalog catalog, int order) {
+    MainstayReactiveDiscoveryClient(ServiceViews views, ServiceNameCatalog catalog, int order) {
         this.views = views;
         this.catalog = catalog;
         this.order = order;
@@ -31,7 +31,7 @@ public final class MainstayReactiveDiscoveryClient implements ReactiveDiscoveryC
 
     @Override
     public Flux<String> getServices() {
-        return Mono.fromCallable(catalog::names)
+        return Mono.fromCallable(catalog::fetchNames)
                 .subscribeOn(Schedulers.boundedElastic())
                 .flatMapIterable(names -> names);
     }

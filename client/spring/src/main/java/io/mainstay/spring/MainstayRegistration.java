@@ -11,11 +11,11 @@ import java.util.Map;
 
 /// This application as an instance. Its ports are known when the web server listens; until then they are 0.
 public final class MainstayRegistration implements Registration {
-    private final LocalInstance local;
-    private volatile @Nullable MainstayServiceInstance fixed;
+    private final LocalInstanceResolver resolver;
+    private volatile @Nullable MainstayServiceInstance resolved;
 
-    MainstayRegistration(LocalInstance local) {
-        this.local = local;
+    MainstayRegistration(LocalInstanceResolver resolver) {
+        this.resolver = resolver;
     }
 
     /// As it is now, with `status`; the first call after the web server's start settles host, ports and id.
@@ -24,14 +24,14 @@ public final class MainstayRegistration implements Registration {
     }
 
     private MainstayServiceInstance current() {
-        MainstayServiceInstance settled = fixed;
-        if (settled != null) {
-            return settled;
+        MainstayServiceInstance cached = resolved;
+        if (cached != null) {
+            return cached;
         }
         MainstayServiceInstance found =
-                new MainstayServiceInstance(local.describe(InstanceStatus.STARTING));
+                new MainstayServiceInstance(resolver.describe(InstanceStatus.STARTING));
         if (found.getPort() > 0) {
-            fixed = found;
+            resolved = found;
         }
         return found;
     }

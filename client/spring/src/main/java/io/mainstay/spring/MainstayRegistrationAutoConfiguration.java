@@ -32,7 +32,7 @@ public class MainstayRegistrationAutoConfiguration {
     @ConditionalOnMissingBean
     MainstayRegistration mainstayRegistration(
             MainstayDiscoveryProperties properties, Environment environment, InetUtils network) {
-        return new MainstayRegistration(new LocalInstance(properties, environment, network));
+        return new MainstayRegistration(new LocalInstanceResolver(properties, environment, network));
     }
 
     @Bean
@@ -50,19 +50,19 @@ public class MainstayRegistrationAutoConfiguration {
             ApplicationContext context,
             ObjectProvider<ApplicationHealth> health,
             MainstayClient client,
-            Background background) {
+            BackgroundScheduler background) {
         MainstayDiscoveryProperties.HealthCheck check = properties.getHealthCheck();
-        MainstayAutoRegistration made =
+        MainstayAutoRegistration autoRegistration =
                 new MainstayAutoRegistration(
                         registry,
                         registration,
                         properties,
                         context,
                         check.isEnabled() ? health.getIfUnique() : null);
-        background.every(
+        background.schedulePeriodic(
                 check.getInterval(),
                 "the look at the application's health",
-                () -> made.lookAtHealth(client.state().connected()));
-        return made;
+                () -> autoRegistration.checkHealth(client.state().connected()));
+        return autoRegistration;
     }
 }

@@ -21,20 +21,20 @@ import java.util.concurrent.TimeoutException;
 public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRegistration> {
     private static final Logger LOG = LoggerFactory.getLogger(MainstayServiceRegistry.class);
 
-    private static final long ANSWER_MS = 2_000;
+    private static final long CONFIRM_TIMEOUT_MS = 2_000;
 
     /// The word of Eureka's starter.
     private static final String CANCEL_OVERRIDE = "CANCEL_OVERRIDE";
 
     private final MainstayClient client;
     private final InstanceStatus initialStatus;
-    private @Nullable Registration held;
+    private @Nullable Registration current;
 
     /// What was asked for last; the client carries it out on a thread of its own.
-    private InstanceStatus wanted = InstanceStatus.UNKNOWN;
+    private InstanceStatus requestedStatus = InstanceStatus.UNKNOWN;
 
     /// What the application says of itself by its readiness and health.
-    private InstanceStatus own = InstanceStatus.UNKNOWN;
+    private InstanceStatus ownStatus = InstanceStatus.UNKNOWN;
 
     /// What somebody said instead, until it is taken back.
     private @Nullable InstanceStatus override;
@@ -46,28 +46,28 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
 
     @Override
     public synchronized void register(MainstayRegistration registration) {
-        if (held != null) {
+        if (current != null) {
             return;
         }
-        Registration made = client.register(registration.instance(initialStatus));
-        held = made;
-        wanted = initialStatus;
-        own = initialStatus;
+        Registration handle = client.register(registration.instance(initialStatus));
+        current = handle;
+        requestedStatus = initialStatus;
+        ownStatus = initialStatus;
         override = null;
-        tell(made);
+        logOutcome(handle);
     }
 
     /// Waits for the node's word, 2 s at the most, and not at all while no node is connected.
     @Override
     public void deregister(MainstayRegistration registration) {
-        Registration made;
+        Registration handle;
         synchronized (this) {
-            made = held;
-            held = null;
-            wanted = InstanceStatus.UNKNOWN;
+            handle = current;
+            current = null;
+            requestedStatus = InstanceStatus.UNKNOWN;
         }
-        if (made != null) {
-            await(made.cancel(), "cancelled " + made.instance().instanceId());
+        if (handle != null) {
+            await(handle.cancel(), "cancelled " + handle.instance().instanceId());
         }
     }
 
@@ -77,22 +77,22 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
     /// @throws IllegalArgumentException with the words that are allowed
     @Override
     public synchronized void setStatus(MainstayRegistration registration, String status) {
-        String word = status.toUpperCase(Locale.ROOT);
-        override = word.equals(CANCEL_OVERRIDE) ? null : parse(word);
+        String name = status.toUpperCase(Locale.ROOT);
+        override = name.equals(CANCEL_OVERRIDE) ? null : parse(name);
         InstanceStatus now = override;
-        ask(now != null ? now : own);
+        requestStatus(now != null ? now : ownStatus);
     }
 
-    private static InstanceStatus parse(String word) {
+    private static InstanceStatus parse(String name) {
         for (InstanceStatus status : InstanceStatus.values()) {
-            if (status.name().equals(word)) {
+            if (status.name().equals(name)) {
                 return status;
             }
         }
         throw new IllegalArgumentException(
                 "'%s' is no status; allowed are %s and %s."
                         .formatted(
-                                word, Arrays.toString(InstanceStatus.values()), CANCEL_OVERRIDE));
+                                name, Arrays.toString(InstanceStatus.values()), CANCEL_OVERRIDE));
     }
 
     /// The last status that this application gave itself; UNKNOWN if it is not registered.
@@ -108,63 +108,63 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
     }
 
     synchronized InstanceStatus status() {
-        return wanted;
+        return requestedStatus;
     }
 
     /// What the application says of itself; somebody's other word holds against it.
     synchronized void setOwnStatus(InstanceStatus status) {
-        own = status;
+        ownStatus = status;
         if (override == null) {
-            ask(status);
+            requestStatus(status);
         }
     }
 
     /// Takes it out of traffic, whatever was said before; whether a node said within 2 s that it is visible.
     boolean drain() {
-        return await(ask(InstanceStatus.OUT_OF_SERVICE), "out of service");
+        return await(requestStatus(InstanceStatus.OUT_OF_SERVICE), "out of service");
     }
 
     /// @return done when a node said that it is visible
-    private synchronized CompletableFuture<Void> ask(InstanceStatus status) {
-        Registration made = held;
-        if (made == null || wanted == status) {
+    private synchronized CompletableFuture<Void> requestStatus(InstanceStatus status) {
+        Registration handle = current;
+        if (handle == null || requestedStatus == status) {
             return CompletableFuture.completedFuture(null);
         }
-        LOG.info("{} is {}, was {}", made.instance().instanceId(), status, wanted);
-        wanted = status;
-        return made.status(status);
+        LOG.info("{} is {}, was {}", handle.instance().instanceId(), status, requestedStatus);
+        requestedStatus = status;
+        return handle.status(status);
     }
 
-    private void tell(Registration made) {
-        String id = made.instance().instanceId();
-        made.acknowledged()
+    private void logOutcome(Registration handle) {
+        String id = handle.instance().instanceId();
+        handle.acknowledged()
                 .whenComplete(
                         (nothing, failure) -> {
                             if (failure == null) {
                                 LOG.info("Mainstay: registered {}", id);
-                            } else if (holds(made)) {
+                            } else if (isCurrent(handle)) {
                                 LOG.error("Mainstay: {} is refused: {}", id, failure.getMessage());
                             }
                         });
     }
 
-    private synchronized boolean holds(Registration made) {
-        return held == made;
+    private synchronized boolean isCurrent(Registration handle) {
+        return current == handle;
     }
 
-    private boolean await(CompletableFuture<Void> step, String done) {
+    private boolean await(CompletableFuture<Void> step, String outcome) {
         if (!client.state().connected()) {
-            LOG.info("Mainstay: no node is connected, so nobody can confirm that it is {}", done);
+            LOG.info("Mainstay: no node is connected, so nobody can confirm that it is {}", outcome);
             return false;
         }
         try {
-            step.get(ANSWER_MS, TimeUnit.MILLISECONDS);
-            LOG.info("Mainstay: {}", done);
+            step.get(CONFIRM_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            LOG.info("Mainstay: {}", outcome);
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Mainstay: not known whether it is {}: {}", done, e.toString());
+            LOG.warn("Mainstay: not known whether it is {}: {}", outcome, e.toString());
         }
         return false;
     }

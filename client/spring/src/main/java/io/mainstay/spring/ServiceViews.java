@@ -25,23 +25,23 @@ public final class ServiceViews implements AutoCloseable {
 
     private final MainstayClient client;
     private final Duration firstViewTimeout;
-    private final Runnable whenChanged;
-    private final Map<String, Watched> services = new ConcurrentHashMap<>();
+    private final Runnable onChange;
+    private final Map<String, CachedService> services = new ConcurrentHashMap<>();
 
     /// One service: what the node pushes, and a copy in Spring's types that is made once for each change.
-    private record Watched(
+    private record CachedService(
             Subscription subscription, Sinks.Many<List<ServiceInstance>> instances) {}
 
     /// @param whenChanged after each change of any view, on the client's thread of callbacks
-    ServiceViews(MainstayClient client, Duration firstViewTimeout, Runnable whenChanged) {
+    ServiceViews(MainstayClient client, Duration firstViewTimeout, Runnable onChange) {
         this.client = client;
         this.firstViewTimeout = firstViewTimeout;
-        this.whenChanged = whenChanged;
+        this.onChange = onChange;
     }
 
     /// Instances that want traffic. The first call of a service waits until something is known of it.
     List<ServiceInstance> instances(String service) {
-        Subscription subscription = watched(service).subscription();
+        Subscription subscription = cachedService(service).subscription();
         ServiceView view = subscription.view();
         if (!view.known()) {
             view = awaitKnown(subscription);
@@ -52,60 +52,60 @@ public final class ServiceViews implements AutoCloseable {
     /// The present list at once (the first time: as soon as something is known, or empty after the time-out), then every
     /// other one. Blocks nobody and does not end.
     Flux<List<ServiceInstance>> changes(String service) {
-        Watched watched = watched(service);
-        Flux<List<ServiceInstance>> all = watched.instances().asFlux();
-        if (watched.subscription().view().known()) {
+        CachedService cached = cachedService(service);
+        Flux<List<ServiceInstance>> all = cached.instances().asFlux();
+        if (cached.subscription().view().known()) {
             return all;
         }
         return Flux.merge(
                 all,
-                Mono.fromCallable(() -> unknown(service))
+                Mono.fromCallable(() -> warnNoView(service))
                         .delaySubscription(firstViewTimeout)
                         .takeUntilOther(all.next()));
     }
 
     /// Done when something is known of the service, or after the time-out of a first view.
-    Mono<Void> known(String service) {
-        return watched(service).subscription().view().known()
+    Mono<Void> whenKnown(String service) {
+        return cachedService(service).subscription().view().known()
                 ? Mono.empty()
                 : changes(service).next().then();
     }
 
     /// The present view, as the client has it.
     ServiceView view(String service) {
-        return watched(service).subscription().view();
+        return cachedService(service).subscription().view();
     }
 
     @Override
     public void close() {
-        services.values().forEach(watched -> watched.subscription().close());
+        services.values().forEach(cached -> cached.subscription().close());
         services.clear();
     }
 
-    private Watched watched(String service) {
+    private CachedService cachedService(String service) {
         String name = service.toLowerCase(Locale.ROOT);
-        Watched present = services.get(name);
-        return present != null ? present : services.computeIfAbsent(name, this::watch);
+        CachedService existing = services.get(name);
+        return existing != null ? existing : services.computeIfAbsent(name, this::subscribe);
     }
 
-    private Watched watch(String service) {
+    private CachedService subscribe(String service) {
         Sinks.Many<List<ServiceInstance>> sink = Sinks.many().replay().latest();
         Subscription subscription = client.subscribe(service);
         subscription.onChange(
                 view -> {
                     if (view.known()) {
                         sink.tryEmitNext(convert(view));
-                        whenChanged.run();
+                        onChange.run();
                     }
                 });
-        return new Watched(subscription, sink);
+        return new CachedService(subscription, sink);
     }
 
     private ServiceView awaitKnown(Subscription subscription) {
         try {
             ServiceView view = subscription.awaitKnown(firstViewTimeout);
             if (!view.known()) {
-                unknown(subscription.service());
+                warnNoView(subscription.service());
             }
             return view;
         } catch (InterruptedException e) {
@@ -114,7 +114,7 @@ public final class ServiceViews implements AutoCloseable {
         }
     }
 
-    private List<ServiceInstance> unknown(String service) {
+    private List<ServiceInstance> warnNoView(String service) {
         LOG.warn(
                 "Nothing is known of '{}' after {} ms: {}.",
                 service,

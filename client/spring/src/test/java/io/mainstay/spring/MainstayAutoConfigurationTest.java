@@ -41,7 +41,7 @@ class MainstayAutoConfigurationTest {
                                     MainstayInfoAutoConfiguration.class));
 
     @Test
-    void discoveryIsThereAndAnswersWithoutANode() {
+    void discoveryWorksWithoutNode() {
         application.run(
                 context -> {
                     assertThat(context).hasNotFailed();
@@ -57,7 +57,7 @@ class MainstayAutoConfigurationTest {
     }
 
     @Test
-    void whoHasSpringIntegrationHasLocksAndElections() {
+    void springIntegrationEnablesLocksAndLeaderElection() {
         application
                 .withConfiguration(AutoConfigurations.of(MainstayLockAutoConfiguration.class))
                 .run(
@@ -76,30 +76,30 @@ class MainstayAutoConfigurationTest {
 
     /// Whatever was told while it started, when listeners like this one were not there yet.
     @Test
-    void listenersHearOfTheRegistryOnceTheApplicationHasStarted() {
+    void heartbeatEventIsPublishedAfterStartup() {
         application
                 .withUserConfiguration(Listener.class)
                 .run(
                         context ->
                                 assertThat(
                                                 context.getBean(Listener.class)
-                                                        .heard
+                                                        .events
                                                         .await(60, TimeUnit.SECONDS))
                                         .isTrue());
     }
 
     @Configuration(proxyBeanMethods = false)
     static class Listener {
-        final CountDownLatch heard = new CountDownLatch(1);
+        final CountDownLatch events = new CountDownLatch(1);
 
         @EventListener(HeartbeatEvent.class)
         public void changed() {
-            heard.countDown();
+            events.countDown();
         }
     }
 
     @Test
-    void withoutAWebServerNothingIsRegisteredUnlessAPortIsNamed() {
+    void withoutWebServerNothingIsRegisteredUnlessPortIsSet() {
         application.run(
                 context ->
                         assertThat(context.getBean(MainstayAutoRegistration.class).isRunning())
@@ -130,7 +130,7 @@ class MainstayAutoConfigurationTest {
     }
 
     @Test
-    void registrationIsSwitchedOffApart() {
+    void registrationCanBeDisabledSeparately() {
         for (String property :
                 new String[] {
                     "mainstay.discovery.register",
@@ -167,7 +167,7 @@ class MainstayAutoConfigurationTest {
     }
 
     @Test
-    void credentialsThatCannotBeAreExplained() {
+    void invalidCredentialPropertiesAreExplained() {
         application
                 .withPropertyValues("mainstay.client.username=me")
                 .run(

@@ -47,7 +47,7 @@ import java.util.function.Supplier;
             "  ./mainstay demo --peer    the same story on a Spring Eureka server"
         })
 public final class Demo implements Callable<Integer> {
-    private static final int MOST_NODES = 9;
+    private static final int MAX_NODES = 9;
 
     @Option(names = "--java", hidden = true, description = "the java program for all processes")
     private Path java = JavaProcess.sameJava();
@@ -105,7 +105,7 @@ public final class Demo implements Callable<Integer> {
                 "tells only how the registry or the node dies, with the stock Eureka starter (one",
                 "minute)"
             })
-    private boolean shortly;
+    private boolean shortRun;
 
     @Option(names = "--keep", description = "leaves node, services and orders running until Ctrl-C")
     private boolean keep;
@@ -124,81 +124,81 @@ public final class Demo implements Callable<Integer> {
                     new CommandLine(this),
                     "give --service-dir, and --server-classpath or, with --peer, --peer-dir");
         }
-        if (nodes != 1 && (peer || nodes < 3 || nodes > MOST_NODES)) {
+        if (nodes != 1 && (peer || nodes < 3 || nodes > MAX_NODES)) {
             throw new CommandLine.ParameterException(
                     new CommandLine(this),
                     peer
                             ? "--peer is one server: leave --nodes out"
                             : "--nodes is %d; allowed: 1, and 3 to %d"
-                                    .formatted(nodes, MOST_NODES));
+                                    .formatted(nodes, MAX_NODES));
         }
-        Path folder = Files.createTempDirectory("mainstay-demo-");
-        List<Clients> tellings = new ArrayList<>(List.of(Clients.eureka(java, serviceDir)));
-        if (streamingDir != null && !peer && !shortly) {
-            tellings.add(Clients.streaming(java, streamingDir));
+        Path directory = Files.createTempDirectory("mainstay-demo-");
+        List<ClientLibrary> libraries = new ArrayList<>(List.of(ClientLibrary.eureka(java, serviceDir)));
+        if (streamingDir != null && !peer && !shortRun) {
+            libraries.add(ClientLibrary.streaming(java, streamingDir));
         }
-        List<Report> reports = new ArrayList<>();
-        try (Progress progress = new Progress(out, Story.steps(shortly) * tellings.size())) {
-            for (Clients clients : tellings) {
-                Report report = new Report(clients.shown());
+        List<ScenarioReport> reports = new ArrayList<>();
+        try (ProgressPrinter progress = new ProgressPrinter(out, DemoScenario.steps(shortRun) * libraries.size())) {
+            for (ClientLibrary library : libraries) {
+                ScenarioReport report = new ScenarioReport(library.displayName());
                 reports.add(report);
-                boolean last = clients == tellings.getLast();
-                tell(progress, report, clients, folder.resolve("story-" + reports.size()), last);
+                boolean last = library == libraries.getLast();
+                runScenario(progress, report, library, directory.resolve("story-" + reports.size()), last);
             }
             progress.step("ending everything");
         } catch (AssertionError | IllegalStateException e) {
             reports.forEach(report -> report.print(out, "the registry"));
             out.println("The demo stopped: " + e.getMessage());
-            out.println("Logs: " + folder);
+            out.println("Logs: " + directory);
             return CommandLine.ExitCode.SOFTWARE;
         }
         String name = peer ? "a Spring Eureka server" : "Mainstay";
         reports.forEach(report -> report.print(out, name));
         if (reports.size() == 2) {
-            Comparison.print(out, reports.get(0), reports.get(1));
+            ComparisonTable.print(out, reports.get(0), reports.get(1));
         }
-        Report.printFootnote(out);
+        ScenarioReport.printFootnote(out);
         if (peer) {
             out.println(
                     "What does not hold here is the comparison: './mainstay demo' checks the same of Mainstay.");
-        } else if (!reports.stream().allMatch(Report::allHeld)) {
-            out.println("Not every check held. Logs: " + folder);
+        } else if (!reports.stream().allMatch(ScenarioReport::allPassed)) {
+            out.println("Not every check held. Logs: " + directory);
             return CommandLine.ExitCode.SOFTWARE;
         }
-        Folders.deleteAll(folder);
+        DirectoryCleaner.deleteRecursively(directory);
         if (!peer) {
             out.println("Every check held.");
         }
         return CommandLine.ExitCode.OK;
     }
 
-    private void tell(Progress progress, Report report, Clients clients, Path folder, boolean last)
+    private void runScenario(ProgressPrinter progress, ScenarioReport report, ClientLibrary library, Path directory, boolean last)
             throws IOException, InterruptedException {
-        Files.createDirectories(folder);
-        try (Story story =
-                Story.begin(progress, report, registry(folder), clients, folder, shortly)) {
-            story.go();
+        Files.createDirectories(directory);
+        try (DemoScenario scenario =
+                DemoScenario.begin(progress, report, registry(directory), library, directory, shortRun)) {
+            scenario.run();
             if (keep && last) {
                 report.print(System.out, "the registry");
                 progress.close();
-                story.describe(System.out);
+                scenario.printEndpoints(System.out);
                 Thread.currentThread().join();
             }
         }
     }
 
-    private Supplier<Registry> registry(Path folder) {
+    private Supplier<RegistryUnderTest> registry(Path directory) {
         String classpath = serverClasspath;
         Path eureka = peerDir;
         List<String> flags = nodeFlags.stream().filter(flag -> !flag.isBlank()).toList();
         if (peer && eureka != null) {
-            return () -> new Registry.SpringEureka(java, eureka, folder.resolve("eureka.log"));
+            return () -> new RegistryUnderTest.SpringEureka(java, eureka, directory.resolve("eureka.log"));
         }
         if (classpath != null && nodes > 1) {
-            return () -> Cluster.start(nodes, java, flags, classpath, folder);
+            return () -> ClusterRegistry.start(nodes, java, flags, classpath, directory);
         }
         if (classpath != null) {
-            return () -> Registry.Mainstay.start(java, flags, classpath, folder);
+            return () -> RegistryUnderTest.SingleNode.start(java, flags, classpath, directory);
         }
         throw new IllegalStateException("no registry to start");
     }

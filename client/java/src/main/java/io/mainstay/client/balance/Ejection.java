@@ -20,7 +20,7 @@ public record Ejection(int responses, Duration first, Duration longest) {
     }
 
     /// @param ejections so far without a success, from 1
-    long nanos(int ejections) {
+    long durationNanos(int ejections) {
         int doublings = Math.min(ejections - 1, 20);
         return Math.min(longest.toNanos(), first.toNanos() << doublings);
     }

@@ -33,13 +33,13 @@ public final class LoadBalancer {
     private final String zone;
     private final Ejection rules;
     private final LongSupplier nanoTime;
-    private volatile Members members = new Members(null, NONE, NONE);
+    private volatile MemberSnapshot members = new MemberSnapshot(null, NONE, NONE);
 
     /// @param view it was made from
     /// @param up all that want traffic
     /// @param near those of them that are in the caller's zone
-    private record Members(
-            @org.jspecify.annotations.Nullable ServiceView view, Member[] up, Member[] near) {}
+    private record MemberSnapshot(
+            @org.jspecify.annotations.Nullable ServiceView view, Member[] up, Member[] sameZone) {}
 
     private LoadBalancer(
             Supplier<ServiceView> views,
@@ -60,15 +60,15 @@ public final class LoadBalancer {
     }
 
     /// Prefers instances of `own` zone while at least half of them are not ejected; the others help out then.
-    public LoadBalancer zoneFirst(String own) {
-        return new LoadBalancer(views, policy, own, rules, nanoTime);
+    public LoadBalancer zoneFirst(String localZone) {
+        return new LoadBalancer(views, policy, localZone, rules, nanoTime);
     }
 
     public LoadBalancer ejecting(Ejection other) {
         return new LoadBalancer(views, policy, zone, other, nanoTime);
     }
 
-    LoadBalancer timed(LongSupplier clock) {
+    LoadBalancer withClock(LongSupplier clock) {
         return new LoadBalancer(views, policy, zone, rules, clock);
     }
 
@@ -80,46 +80,46 @@ public final class LoadBalancer {
     /// @param key see [Policy]
     /// @return empty if no instance is UP
     public Optional<Pick> pick(String key) {
-        Members now = members();
+        MemberSnapshot now = members();
         if (now.up.length == 0) {
             return Optional.empty();
         }
-        int ejected = ejected(now.up);
+        int ejected = countEjected(now.up);
         if (ejected == 0) {
-            return Optional.of(chosen(now.near.length > 0 ? now.near : now.up, key));
+            return Optional.of(pickFrom(now.sameZone.length > 0 ? now.sameZone : now.up, key));
         }
         long nanos = nanoTime.getAsLong();
         for (Member member : now.up) {
-            if (member.ejected() && member.record().takeTrial(nanos)) {
+            if (member.ejected() && member.stats().tryStartTrial(nanos)) {
                 return Optional.of(new Pick(this, member, true));
             }
         }
-        Member[] near = well(now.near);
-        if (near.length > 0 && near.length * 2 >= now.near.length) {
-            return Optional.of(chosen(near, key));
+        Member[] sameZone = notEjected(now.sameZone);
+        if (sameZone.length > 0 && sameZone.length * 2 >= now.sameZone.length) {
+            return Optional.of(pickFrom(sameZone, key));
         }
-        Member[] all = well(now.up);
-        return Optional.of(chosen(all.length > 0 ? all : now.up, key));
+        Member[] all = notEjected(now.up);
+        return Optional.of(pickFrom(all.length > 0 ? all : now.up, key));
     }
 
-    private Pick chosen(Member[] among, String key) {
-        return new Pick(this, among[policy.choose(among, key)], false);
+    private Pick pickFrom(Member[] candidates, String key) {
+        return new Pick(this, candidates[policy.choose(candidates, key)], false);
     }
 
-    private static int ejected(Member[] among) {
+    private static int countEjected(Member[] candidates) {
         int count = 0;
-        for (Member member : among) {
+        for (Member member : candidates) {
             count += member.ejected() ? 1 : 0;
         }
         return count;
     }
 
-    private static Member[] well(Member[] among) {
-        return Arrays.stream(among).filter(one -> !one.ejected()).toArray(Member[]::new);
+    private static Member[] notEjected(Member[] candidates) {
+        return Arrays.stream(candidates).filter(one -> !one.ejected()).toArray(Member[]::new);
     }
 
-    void failed(Member member, Failure failure, boolean trial) {
-        if (member.record().failed(failure, trial, rules, nanoTime.getAsLong())) {
+    void onFailure(Member member, Failure failure, boolean trial) {
+        if (member.stats().onFailure(failure, trial, rules, nanoTime.getAsLong())) {
             LOG.info(
                     "{}/{} fails and gets no calls for a while",
                     member.instance().service(),
@@ -127,43 +127,43 @@ public final class LoadBalancer {
         }
     }
 
-    private Members members() {
+    private MemberSnapshot members() {
         ServiceView view = views.get();
-        Members known = members;
-        return known.view == view ? known : adopt();
+        MemberSnapshot current = members;
+        return current.view == view ? current : rebuildMembers();
     }
 
-    private synchronized Members adopt() {
+    private synchronized MemberSnapshot rebuildMembers() {
         ServiceView view = views.get();
         if (members.view == view) {
             return members;
         }
-        Map<String, Member.Record> records = new HashMap<>();
+        Map<String, Member.CallStats> records = new HashMap<>();
         for (Member member : members.up) {
-            records.put(place(member.instance()), member.record());
+            records.put(identityOf(member.instance()), member.stats());
         }
         Member[] up =
                 view.instances().stream()
                         .filter(one -> one.status() == InstanceStatus.UP)
                         .map(
                                 one -> {
-                                    Member.Record record = records.get(place(one));
+                                    Member.CallStats record = records.get(identityOf(one));
                                     return new Member(
-                                            one, record == null ? new Member.Record() : record);
+                                            one, record == null ? new Member.CallStats() : record);
                                 })
                         .toArray(Member[]::new);
-        Member[] near =
+        Member[] sameZone =
                 zone.isEmpty()
                         ? NONE
                         : Arrays.stream(up)
                                 .filter(one -> one.instance().zone().equals(zone))
                                 .toArray(Member[]::new);
-        Members fresh = new Members(view, up, near);
-        members = fresh;
-        return fresh;
+        MemberSnapshot rebuilt = new MemberSnapshot(view, up, sameZone);
+        members = rebuilt;
+        return rebuilt;
     }
 
-    private static String place(Instance instance) {
+    private static String identityOf(Instance instance) {
         return instance.instanceId() + " " + instance.host() + ":" + instance.callPort();
     }
 }

@@ -9,12 +9,12 @@ public final class Member {
 
     private final Instance instance;
     private final long hash;
-    private final Record record;
+    private final CallStats stats;
 
-    Member(Instance instance, Record record) {
+    Member(Instance instance, CallStats stats) {
         this.instance = instance;
-        this.record = record;
-        this.hash = Hash.of(instance.instanceId());
+        this.stats = stats;
+        this.hash = StableHash.of(instance.instanceId());
     }
 
     public Instance instance() {
@@ -23,69 +23,69 @@ public final class Member {
 
     /// Calls that were picked and have not ended.
     public int inFlight() {
-        return record.inFlight.get();
+        return stats.inFlight.get();
     }
 
     /// Whether it failed and gets no calls for now.
     public boolean ejected() {
-        return record.ejected;
+        return stats.ejected;
     }
 
     long hash() {
         return hash;
     }
 
-    Record record() {
-        return record;
+    CallStats stats() {
+        return stats;
     }
 
     /// What outlives a change of the instance's description as long as it stays at the same address.
-    static final class Record {
+    static final class CallStats {
         final AtomicInteger inFlight = new AtomicInteger();
 
         /// Written under the record's lock.
         volatile boolean ejected;
 
-        private boolean onTrial;
-        private int wrongAnswers;
+        private boolean trialInFlight;
+        private int badResponses;
         private int ejections;
-        private long until;
+        private long ejectedUntilNanos;
 
         /// Whether this call may be the one that tries an ejected instance.
-        synchronized boolean takeTrial(long nowNanos) {
-            if (!ejected || onTrial || nowNanos - until < 0) {
+        synchronized boolean tryStartTrial(long nowNanos) {
+            if (!ejected || trialInFlight || nowNanos - ejectedUntilNanos < 0) {
                 return false;
             }
-            onTrial = true;
+            trialInFlight = true;
             return true;
         }
 
-        synchronized void succeeded() {
+        synchronized void onSuccess() {
             ejected = false;
-            onTrial = false;
-            wrongAnswers = 0;
+            trialInFlight = false;
+            badResponses = 0;
             ejections = 0;
         }
 
         /// @return whether it is ejected now and was not before
-        synchronized boolean failed(Failure failure, boolean trial, Ejection rules, long nowNanos) {
-            if (failure == Failure.RESPONSE && !trial && ++wrongAnswers < rules.responses()) {
+        synchronized boolean onFailure(Failure failure, boolean trial, Ejection rules, long nowNanos) {
+            if (failure == Failure.RESPONSE && !trial && ++badResponses < rules.responses()) {
                 return false;
             }
             // Calls that began before the ejection say nothing new.
             if (ejected && !trial) {
                 return false;
             }
-            boolean fresh = !ejected;
+            boolean newlyEjected = !ejected;
             ejected = true;
-            onTrial = false;
-            wrongAnswers = 0;
-            until = nowNanos + rules.nanos(++ejections);
-            return fresh;
+            trialInFlight = false;
+            badResponses = 0;
+            ejectedUntilNanos = nowNanos + rules.durationNanos(++ejections);
+            return newlyEjected;
         }
 
-        synchronized void trialWithoutOutcome() {
-            onTrial = false;
+        synchronized void cancelTrial() {
+            trialInFlight = false;
         }
     }
 }

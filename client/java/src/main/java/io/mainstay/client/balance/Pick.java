@@ -10,13 +10,13 @@ public final class Pick implements AutoCloseable {
     private final LoadBalancer balancer;
     private final Member member;
     private final boolean trial;
-    private final AtomicBoolean told = new AtomicBoolean();
+    private final AtomicBoolean completed = new AtomicBoolean();
 
     Pick(LoadBalancer balancer, Member member, boolean trial) {
         this.balancer = balancer;
         this.member = member;
         this.trial = trial;
-        member.record().inFlight.incrementAndGet();
+        member.stats().inFlight.incrementAndGet();
     }
 
     public Instance instance() {
@@ -24,30 +24,30 @@ public final class Pick implements AutoCloseable {
     }
 
     public void succeeded() {
-        if (end()) {
-            member.record().succeeded();
+        if (complete()) {
+            member.stats().onSuccess();
         }
     }
 
     public void failed(Failure failure) {
-        if (end()) {
-            balancer.failed(member, failure, trial);
+        if (complete()) {
+            balancer.onFailure(member, failure, trial);
         }
     }
 
     /// The call ended, and says nothing about the instance (the caller gave up).
     @Override
     public void close() {
-        if (end() && trial) {
-            member.record().trialWithoutOutcome();
+        if (complete() && trial) {
+            member.stats().cancelTrial();
         }
     }
 
-    private boolean end() {
-        if (told.getAndSet(true)) {
+    private boolean complete() {
+        if (completed.getAndSet(true)) {
             return false;
         }
-        member.record().inFlight.decrementAndGet();
+        member.stats().inFlight.decrementAndGet();
         return true;
     }
 }

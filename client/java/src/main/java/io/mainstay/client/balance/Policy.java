@@ -73,11 +73,11 @@ public interface Policy {
     /// ("A Name-Based Mapping Scheme for Rendezvous", Thaler and Ravishankar 1996): each choice looks at every instance.
     static Policy consistentHash() {
         return (members, key) -> {
-            long keyHash = Hash.of(key);
+            long keyHash = StableHash.of(key);
             int best = 0;
             double bestScore = Double.NEGATIVE_INFINITY;
             for (int i = 0; i < members.length; i++) {
-                double share = Hash.unit(Hash.mix(keyHash ^ members[i].hash()));
+                double share = StableHash.toUnitInterval(StableHash.mix(keyHash ^ members[i].hash()));
                 double score = members[i].instance().weight() / -Math.log(share);
                 if (score > bestScore) {
                     bestScore = score;

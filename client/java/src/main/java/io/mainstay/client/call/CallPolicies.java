@@ -25,92 +25,92 @@ import java.util.concurrent.TimeUnit;
 public final class CallPolicies implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallPolicies.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
-    private static final int MOST_SERVICES = 1_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final int MAX_SERVICES = 1_000;
 
     private final URI node;
     private final Credentials credentials;
-    private final Map<String, CallPolicy> known = new ConcurrentHashMap<>();
+    private final Map<String, CallPolicy> policies = new ConcurrentHashMap<>();
     private final HttpClient http =
             HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(PATIENCE)
+                    .connectTimeout(TIMEOUT)
                     .build();
-    private final ScheduledExecutorService reader =
+    private final ScheduledExecutorService refresher =
             Executors.newSingleThreadScheduledExecutor(
                     task -> {
                         Thread thread = new Thread(task, "mainstay-policies");
                         thread.setDaemon(true);
                         return thread;
                     });
-    private boolean silent;
+    private boolean warned;
 
-    private CallPolicies(URI node, Credentials credentials, Duration every) {
+    private CallPolicies(URI node, Credentials credentials, Duration refreshInterval) {
         this.node = node;
         this.credentials = credentials;
-        reader.scheduleWithFixedDelay(
-                () -> known.keySet().forEach(this::read),
-                every.toMillis(),
-                every.toMillis(),
+        refresher.scheduleWithFixedDelay(
+                () -> policies.keySet().forEach(this::fetch),
+                refreshInterval.toMillis(),
+                refreshInterval.toMillis(),
                 TimeUnit.MILLISECONDS);
     }
 
     /// @param node address of its admin API, `http://localhost:8700`
     /// @param every how often what is known is read again
-    public static CallPolicies of(URI node, Credentials credentials, Duration every) {
-        return new CallPolicies(node, credentials, every);
+    public static CallPolicies of(URI node, Credentials credentials, Duration refreshInterval) {
+        return new CallPolicies(node, credentials, refreshInterval);
     }
 
     /// What is known; [CallPolicy#NONE] for a service that was never asked for, until the node has answered.
     public CallPolicy of(String service) {
         String name = service.toLowerCase(Locale.ROOT);
-        CallPolicy policy = known.get(name);
-        if (policy == null && known.size() < MOST_SERVICES) {
-            if (known.putIfAbsent(name, CallPolicy.NONE) == null && !reader.isShutdown()) {
-                reader.execute(() -> read(name));
+        CallPolicy policy = policies.get(name);
+        if (policy == null && policies.size() < MAX_SERVICES) {
+            if (policies.putIfAbsent(name, CallPolicy.NONE) == null && !refresher.isShutdown()) {
+                refresher.execute(() -> fetch(name));
             }
         }
         return policy == null ? CallPolicy.NONE : policy;
     }
 
-    private void read(String service) {
+    private void fetch(String service) {
         String path =
                 "/api/v1/gateway/policies/" + URLEncoder.encode(service, StandardCharsets.UTF_8);
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(node.resolve(path)).timeout(PATIENCE).GET();
+                HttpRequest.newBuilder(node.resolve(path)).timeout(TIMEOUT).GET();
         String header = credentials.header();
         if (!header.isEmpty()) {
             request.header("Authorization", header);
         }
         try {
-            HttpResponse<String> answer =
+            HttpResponse<String> response =
                     http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            if (answer.statusCode() == 200) {
-                known.put(service, CallPolicy.of(answer.body()));
-            } else if (answer.statusCode() == 404) {
-                known.put(service, CallPolicy.NONE);
+            if (response.statusCode() == 200) {
+                policies.put(service, CallPolicy.of(response.body()));
+            } else if (response.statusCode() == 404) {
+                policies.put(service, CallPolicy.NONE);
             } else {
-                told(answer.statusCode() + " " + answer.body());
+                warnOnce(response.statusCode() + " " + response.body());
                 return;
             }
-            silent = false;
-        } catch (IOException away) {
-            told(away.toString());
-        } catch (InterruptedException ends) {
+            warned = false;
+        } catch (IOException e) {
+            warnOnce(e.toString());
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void told(String why) {
-        if (!silent) {
+    private void warnOnce(String reason) {
+        if (!warned) {
             LOG.warn(
-                    "Policies for calls cannot be read from {}, the last ones stay: {}", node, why);
+                    "Policies for calls cannot be read from {}, the last ones stay: {}", node, reason);
         }
-        silent = true;
+        warned = true;
     }
 
     @Override
     public void close() {
-        reader.shutdownNow();
+        refresher.shutdownNow();
     }
 }

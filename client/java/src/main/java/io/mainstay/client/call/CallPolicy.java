@@ -84,8 +84,8 @@ public record CallPolicy(
                 number(json, "connectMs"),
                 number(json, "answerMs"),
                 (int) number(json, "retries"),
-                words(json, "statuses", Set.of()),
-                words(json, "methods", Set.of()),
+                stringSet(json, "statuses", Set.of()),
+                stringSet(json, "methods", Set.of()),
                 number(json, "pauseMs"),
                 number(json, "mostPauseMs"),
                 (int) Math.max(1, number(json, "factor")),
@@ -93,7 +93,7 @@ public record CallPolicy(
                 (int) number(json, "mostRunning"),
                 (int) number(json, "mostWaiting"),
                 number(json, "waitMs"),
-                words(json, "failures", SERVER_ERRORS),
+                stringSet(json, "failures", SERVER_ERRORS),
                 (int) number(json, "window"),
                 (int) number(json, "least"),
                 (int) number(json, "failurePercent"),
@@ -107,9 +107,9 @@ public record CallPolicy(
                 ? null
                 : new Fallback(
                         status,
-                        text(json, "fallbackType", ""),
+                        string(json, "fallbackType", ""),
                         new String(
-                                Base64.getDecoder().decode(text(json, "fallbackBody", "")),
+                                Base64.getDecoder().decode(string(json, "fallbackBody", "")),
                                 StandardCharsets.UTF_8));
     }
 
@@ -118,36 +118,36 @@ public record CallPolicy(
         return found.find() ? Long.parseLong(found.group(1)) : 0;
     }
 
-    private static String text(String json, String name, String absent) {
+    private static String string(String json, String name, String defaultValue) {
         Matcher found = Pattern.compile("\"" + name + "\":\"([^\"]*)\"").matcher(json);
-        return found.find() ? found.group(1) : absent;
+        return found.find() ? found.group(1) : defaultValue;
     }
 
-    private static Set<String> words(String json, String name, Set<String> absent) {
-        String words = text(json, name, "?");
-        return words.equals("?")
-                ? absent
-                : Arrays.stream(words.split(","))
+    private static Set<String> stringSet(String json, String name, Set<String> defaultValue) {
+        String joined = string(json, name, "?");
+        return joined.equals("?")
+                ? defaultValue
+                : Arrays.stream(joined.split(","))
                         .filter(word -> !word.isEmpty())
                         .collect(Collectors.toUnmodifiableSet());
     }
 
-    boolean repeats(String method) {
+    boolean isRetryable(String method) {
         return methods.contains(method);
     }
 
-    boolean repeats(int status) {
-        return isAmong(statuses, status);
+    boolean isRetryable(int status) {
+        return matchesStatus(statuses, status);
     }
 
     /// Whether an answer counts as a failure of the service.
     public boolean isFailure(int status) {
-        return isAmong(failures, status);
+        return matchesStatus(failures, status);
     }
 
-    private static boolean isAmong(Set<String> some, int status) {
-        return some.contains(Integer.toString(status))
-                || some.contains(Integer.toString(status / 100));
+    private static boolean matchesStatus(Set<String> patterns, int status) {
+        return patterns.contains(Integer.toString(status))
+                || patterns.contains(Integer.toString(status / 100));
     }
 
     /// @param retry 1 for the first

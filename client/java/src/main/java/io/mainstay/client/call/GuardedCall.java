@@ -19,37 +19,37 @@ public final class GuardedCall implements AutoCloseable {
     /// What came of the last attempt counts.
     public static final long NO_MORE = -1;
 
-    private static final long FOR_EVER = Long.MAX_VALUE;
+    private static final long UNBOUNDED = Long.MAX_VALUE;
 
     private final String service;
     private final String method;
     private final CallPolicy policy;
-    private final ServiceState state;
+    private final CircuitBreakerBulkhead state;
     private final ServedRequest served;
-    private final long beganNanos;
+    private final long startNanos;
 
     /// The call itself, and threads of its attempts: one that was left may hang.
-    private final AtomicInteger holders = new AtomicInteger(1);
+    private final AtomicInteger refCount = new AtomicInteger(1);
 
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private volatile int attempts;
-    private volatile boolean tries;
+    private volatile boolean trial;
 
     /// @param served request that the call is made for
     GuardedCall(
             String service,
             String method,
             CallPolicy policy,
-            ServiceState state,
+            CircuitBreakerBulkhead state,
             ServedRequest served,
-            long beganNanos) {
+            long startNanos) {
         this.service = service;
         this.method = method;
         this.policy = policy;
         this.state = state;
         this.served = served;
-        this.beganNanos = beganNanos;
+        this.startNanos = startNanos;
     }
 
     public CallPolicy policy() {
@@ -65,17 +65,17 @@ public final class GuardedCall implements AutoCloseable {
             throw new CallRefusedException(
                     service + " is not asked: who waits for the answer has given up");
         }
-        tries = state.pass(service, policy);
+        trial = state.admitAttempt(service, policy);
         attempts++;
-        long leftMs = leftMs();
-        long mostMs = policy.answerMs() == 0 ? leftMs : Math.min(leftMs, policy.answerMs());
-        return mostMs == FOR_EVER ? 0 : Math.max(1, mostMs);
+        long remainingMs = remainingMs();
+        long maxMs = policy.answerMs() == 0 ? remainingMs : Math.min(remainingMs, policy.answerMs());
+        return maxMs == UNBOUNDED ? 0 : Math.max(1, maxMs);
     }
 
     /// For all that is still to come; [#FOR_EVER]: nothing bounds it.
-    private long leftMs() {
+    private long remainingMs() {
         return Math.min(
-                served.leftMs(), policy.totalMs() == 0 ? FOR_EVER : policy.totalMs() - spentMs());
+                served.leftMs(), policy.totalMs() == 0 ? UNBOUNDED : policy.totalMs() - elapsedMs());
     }
 
     /// What the service must be told with the present attempt: how long there is somebody who waits, and whether the request comes again. So it does not work for nobody, and does not
@@ -84,71 +84,71 @@ public final class GuardedCall implements AutoCloseable {
     /// @return headers of HTTP by their names
     public Map<String, String> headers() {
         Map<String, String> headers = new LinkedHashMap<>();
-        long leftMs = leftMs();
-        if (leftMs != FOR_EVER) {
-            headers.put(ServedRequest.TIME_LEFT, Long.toString(Math.max(1, leftMs)));
+        long remainingMs = remainingMs();
+        if (remainingMs != UNBOUNDED) {
+            headers.put(ServedRequest.TIME_LEFT, Long.toString(Math.max(1, remainingMs)));
         }
-        int sent = Math.max(served.attempt(), attempts);
-        if (sent > 1) {
-            headers.put(ServedRequest.ATTEMPT, Integer.toString(sent));
+        int attemptNumber = Math.max(served.attempt(), attempts);
+        if (attemptNumber > 1) {
+            headers.put(ServedRequest.ATTEMPT, Integer.toString(attemptNumber));
         }
         return headers;
     }
 
     /// @return milliseconds until the next attempt, or [#NO_MORE]
     public long answered(int status) {
-        ended(!policy.isFailure(status));
-        return policy.repeats(status) ? again() : NO_MORE;
+        recordOutcome(!policy.isFailure(status));
+        return policy.isRetryable(status) ? nextRetryDelayMs() : NO_MORE;
     }
 
     /// No answer came.
     ///
     /// @return milliseconds until the next attempt, or [#NO_MORE]
     public long failed() {
-        ended(false);
-        return again();
+        recordOutcome(false);
+        return nextRetryDelayMs();
     }
 
-    private void ended(boolean good) {
-        state.ended(policy, good, tries);
-        tries = false;
+    private void recordOutcome(boolean success) {
+        state.recordOutcome(policy, success, trial);
+        trial = false;
     }
 
-    private long again() {
+    private long nextRetryDelayMs() {
         long pauseMs = policy.pauseMs(attempts);
         // Whoever has sent the served request again will do so once more: retries in a row would
         // multiply.
         return served.attempt() > 1
                         || attempts > policy.retries()
-                        || !policy.repeats(method)
-                        || leftMs() <= pauseMs
-                        || !state.affords(policy)
+                        || !policy.isRetryable(method)
+                        || remainingMs() <= pauseMs
+                        || !state.tryConsumeRetryBudget(policy)
                 ? NO_MORE
                 : pauseMs;
     }
 
-    private long spentMs() {
-        return (System.nanoTime() - beganNanos) / 1_000_000;
+    private long elapsedMs() {
+        return (System.nanoTime() - startNanos) / 1_000_000;
     }
 
     /// A thread works for the call: the place is taken until it calls [#release], also if the call has been closed.
-    void hold() {
-        holders.incrementAndGet();
+    void retain() {
+        refCount.incrementAndGet();
     }
 
     void release() {
-        if (holders.decrementAndGet() == 0) {
-            state.leave(policy);
+        if (refCount.decrementAndGet() == 0) {
+            state.release(policy);
         }
     }
 
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
-            if (tries) {
+            if (trial) {
                 // Nobody knows how the attempt has ended.
-                tries = false;
-                state.forgotten();
+                trial = false;
+                state.cancelTrial();
             }
             release();
         }

@@ -28,12 +28,12 @@ public final class GuardedCalls {
         T run() throws IOException;
     }
 
-    private static final ThreadLocal<@Nullable GuardedCall> RUNNING = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable GuardedCall> CURRENT_CALL = new ThreadLocal<>();
     private static final Logger LOG = LoggerFactory.getLogger(GuardedCalls.class);
 
     private final Function<String, CallPolicy> policies;
-    private final @Nullable Executor threads;
-    private final Map<String, ServiceState> states = new ConcurrentHashMap<>();
+    private final @Nullable Executor executor;
+    private final Map<String, CircuitBreakerBulkhead> states = new ConcurrentHashMap<>();
 
     /// Attempts run on the caller's thread, which waits as long as they take.
     ///
@@ -46,9 +46,9 @@ public final class GuardedCalls {
     /// among the calls to its service, so those never take more threads than the policy has places ([ServiceState#MOST_THREADS] where it says none).
     ///
     /// @param threads should make as many as are needed, as a cached pool does
-    public GuardedCalls(Function<String, CallPolicy> policies, @Nullable Executor threads) {
+    public GuardedCalls(Function<String, CallPolicy> policies, @Nullable Executor executor) {
         this.policies = policies;
-        this.threads = threads;
+        this.executor = executor;
     }
 
     public CallPolicy policy(String service) {
@@ -57,7 +57,7 @@ public final class GuardedCalls {
 
     /// Headers for the attempt that runs on this thread ([GuardedCall#headers]); none where none runs.
     public static Map<String, String> headers() {
-        GuardedCall running = RUNNING.get();
+        GuardedCall running = CURRENT_CALL.get();
         return running == null ? Map.of() : running.headers();
     }
 
@@ -69,23 +69,23 @@ public final class GuardedCalls {
     public CompletableFuture<GuardedCall> enter(
             String service, String method, ServedRequest served) {
         CallPolicy policy = policies.apply(service);
-        ServiceState state =
+        CircuitBreakerBulkhead state =
                 states.computeIfAbsent(
                         service.toLowerCase(Locale.ROOT),
-                        name -> new ServiceState(threads != null));
-        long beganNanos = System.nanoTime();
-        return state.enter(
+                        name -> new CircuitBreakerBulkhead(executor != null));
+        long startNanos = System.nanoTime();
+        return state.acquire(
                 service,
                 policy,
-                () -> new GuardedCall(service, method, policy, state, served, beganNanos));
+                () -> new GuardedCall(service, method, policy, state, served, startNanos));
     }
 
     private static <T> T run(Attempt<T> attempt, GuardedCall call) throws IOException {
-        RUNNING.set(call);
+        CURRENT_CALL.set(call);
         try {
             return attempt.run();
         } finally {
-            RUNNING.remove();
+            CURRENT_CALL.remove();
         }
     }
 
@@ -97,32 +97,32 @@ public final class GuardedCalls {
     /// @throws IOException that of the last attempt
     public <T> T call(String service, String method, Attempt<T> attempt, ToIntFunction<T> status)
             throws IOException {
-        try (GuardedCall call = entered(enter(service, method, ServedRequest.current()))) {
+        try (GuardedCall call = awaitPermit(enter(service, method, ServedRequest.current()))) {
             while (true) {
-                long mostMs = call.begin();
+                long maxMs = call.begin();
                 long pauseMs;
                 try {
-                    T answer =
-                            threads == null
+                    T response =
+                            executor == null
                                     ? run(attempt, call)
-                                    : LeftAttempt.run(
+                                    : AbandonableAttempt.run(
                                             () -> run(attempt, call),
                                             service,
-                                            mostMs,
+                                            maxMs,
                                             call,
-                                            threads);
-                    pauseMs = call.answered(status.applyAsInt(answer));
+                                            executor);
+                    pauseMs = call.answered(status.applyAsInt(response));
                     if (pauseMs == GuardedCall.NO_MORE) {
-                        return answer;
+                        return response;
                     }
-                    LeftAttempt.closeQuietly(answer);
+                    AbandonableAttempt.closeQuietly(response);
                 } catch (IOException failed) {
                     pauseMs = call.failed();
                     if (pauseMs == GuardedCall.NO_MORE) {
                         throw failed;
                     }
                 }
-                pause(pauseMs);
+                sleep(pauseMs);
             }
         }
     }
@@ -138,49 +138,49 @@ public final class GuardedCalls {
             Function<CallPolicy.Fallback, T> fallback)
             throws IOException {
         CallPolicy policy = policy(service);
-        CallPolicy.Fallback instead = policy.fallback();
-        if (instead == null) {
+        CallPolicy.Fallback configured = policy.fallback();
+        if (configured == null) {
             return call(service, method, attempt, status);
         }
         try {
-            T answer = call(service, method, attempt, status);
-            if (!policy.isFailure(status.applyAsInt(answer))) {
-                return answer;
+            T response = call(service, method, attempt, status);
+            if (!policy.isFailure(status.applyAsInt(response))) {
+                return response;
             }
-            LeftAttempt.closeQuietly(answer);
+            AbandonableAttempt.closeQuietly(response);
         } catch (IOException failed) {
             LOG.debug("{} has no answer, its fallback is given", service, failed);
         }
-        return fallback.apply(instead);
+        return fallback.apply(configured);
     }
 
-    private static GuardedCall entered(CompletableFuture<GuardedCall> place) throws IOException {
+    private static GuardedCall awaitPermit(CompletableFuture<GuardedCall> permit) throws IOException {
         try {
-            return place.get();
-        } catch (InterruptedException stopped) {
-            if (!place.cancel(false)) {
-                place.thenAccept(GuardedCall::close);
+            return permit.get();
+        } catch (InterruptedException interruption) {
+            if (!permit.cancel(false)) {
+                permit.thenAccept(GuardedCall::close);
             }
-            throw interrupted(stopped);
-        } catch (ExecutionException refused) {
-            throw refused.getCause() instanceof CallRefusedException told
-                    ? told
-                    : new IOException(refused.getCause());
+            throw interrupted(interruption);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof CallRefusedException exception
+                    ? exception
+                    : new IOException(e.getCause());
         }
     }
 
-    private static void pause(long ms) throws IOException {
+    private static void sleep(long ms) throws IOException {
         try {
             Thread.sleep(ms);
-        } catch (InterruptedException stopped) {
-            throw interrupted(stopped);
+        } catch (InterruptedException interruption) {
+            throw interrupted(interruption);
         }
     }
 
-    static InterruptedIOException interrupted(InterruptedException stopped) {
+    static InterruptedIOException interrupted(InterruptedException interruption) {
         Thread.currentThread().interrupt();
-        InterruptedIOException told = new InterruptedIOException("interrupted during a call");
-        told.initCause(stopped);
-        return told;
+        InterruptedIOException exception = new InterruptedIOException("interrupted during a call");
+        exception.initCause(interruption);
+        return exception;
     }
 }

@@ -24,10 +24,10 @@ public final class ServedRequest {
     /// Nobody waits, or the caller has said nothing.
     public static final ServedRequest NONE = new ServedRequest(0, 0, 1);
 
-    private static final ThreadLocal<ServedRequest> SERVED = ThreadLocal.withInitial(() -> NONE);
+    private static final ThreadLocal<ServedRequest> CURRENT = ThreadLocal.withInitial(() -> NONE);
 
-    private final long fromNanos;
-    private final long mostMs;
+    private final long receivedNanos;
+    private final long maxMs;
     private final int attempt;
 
     /// Ends what [#serve] has begun. To be closed by the same thread.
@@ -36,9 +36,9 @@ public final class ServedRequest {
         void close();
     }
 
-    private ServedRequest(long fromNanos, long mostMs, int attempt) {
-        this.fromNanos = fromNanos;
-        this.mostMs = mostMs;
+    private ServedRequest(long receivedNanos, long maxMs, int attempt) {
+        this.receivedNanos = receivedNanos;
+        this.maxMs = maxMs;
         this.attempt = attempt;
     }
 
@@ -46,38 +46,38 @@ public final class ServedRequest {
     ///
     /// @param headers value of a header by its name, `null` if it is absent
     public static ServedRequest of(UnaryOperator<@Nullable String> headers) {
-        int mostMs = number(headers.apply(TIME_LEFT));
-        int attempt = number(headers.apply(ATTEMPT));
-        return mostMs == 0 && attempt <= 1
+        int maxMs = parseOrZero(headers.apply(TIME_LEFT));
+        int attempt = parseOrZero(headers.apply(ATTEMPT));
+        return maxMs == 0 && attempt <= 1
                 ? NONE
-                : new ServedRequest(System.nanoTime(), mostMs, Math.max(1, attempt));
+                : new ServedRequest(System.nanoTime(), maxMs, Math.max(1, attempt));
     }
 
-    private static int number(@Nullable String text) {
+    private static int parseOrZero(@Nullable String text) {
         return text != null && text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
     }
 
     /// The request that this thread serves; [#NONE]: it serves none.
     public static ServedRequest current() {
-        return SERVED.get();
+        return CURRENT.get();
     }
 
     /// From now on this thread serves the request, until the scope is closed.
     public Scope serve() {
-        ServedRequest before = SERVED.get();
-        SERVED.set(this);
+        ServedRequest previous = CURRENT.get();
+        CURRENT.set(this);
         return () -> {
-            if (before == NONE) {
-                SERVED.remove();
+            if (previous == NONE) {
+                CURRENT.remove();
             } else {
-                SERVED.set(before);
+                CURRENT.set(previous);
             }
         };
     }
 
     /// How long the caller still waits, in milliseconds; [Long#MAX_VALUE]: it did not say; 0 and less: no more.
     public long leftMs() {
-        return mostMs == 0 ? Long.MAX_VALUE : mostMs - (System.nanoTime() - fromNanos) / 1_000_000;
+        return maxMs == 0 ? Long.MAX_VALUE : maxMs - (System.nanoTime() - receivedNanos) / 1_000_000;
     }
 
     /// How often the request was sent, by whoever sent it again; 1: once.

@@ -12,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 public final class Callbacks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
 
-    private static final long CLOSE_MS = 1_000;
+    private static final long CLOSE_TIMEOUT_MS = 1_000;
 
     /// Set on the thread itself: a listener may close the client.
-    private static final ThreadLocal<Boolean> ON_CALLBACKS = new ThreadLocal<>();
+    private static final ThreadLocal<Boolean> IS_CALLBACK_THREAD = new ThreadLocal<>();
 
-    private final ThreadPoolExecutor thread =
+    private final ThreadPoolExecutor executor =
             new ThreadPoolExecutor(
                     1,
                     1,
@@ -27,14 +27,14 @@ public final class Callbacks implements AutoCloseable {
                     ThreadLoop.daemon("mainstay-callbacks"));
 
     public Callbacks() {
-        thread.allowCoreThreadTimeOut(true);
+        executor.allowCoreThreadTimeOut(true);
     }
 
     public void run(Runnable callback) {
         try {
-            thread.execute(
+            executor.execute(
                     () -> {
-                        ON_CALLBACKS.set(true);
+                        IS_CALLBACK_THREAD.set(true);
                         try {
                             callback.run();
                         } catch (RuntimeException | Error e) {
@@ -49,13 +49,13 @@ public final class Callbacks implements AutoCloseable {
     /// Runs what waits, for at most `CLOSE_MS`.
     @Override
     public void close() {
-        thread.shutdown();
-        if (ON_CALLBACKS.get() != null) {
+        executor.shutdown();
+        if (IS_CALLBACK_THREAD.get() != null) {
             return;
         }
         try {
-            if (!thread.awaitTermination(CLOSE_MS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("A listener did not return within {} ms of the client's end", CLOSE_MS);
+            if (!executor.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+                LOG.warn("A listener did not return within {} ms of the client's end", CLOSE_TIMEOUT_MS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -42,7 +42,7 @@ public final class GrpcTransport implements Transport {
     /// A full view of a large service is one frame.
     private static final int MAX_FRAME_BYTES = 64 << 20;
 
-    private static final int CONNECT_MS = 5_000;
+    private static final int CONNECT_TIMEOUT_MS = 5_000;
 
     private final Loop loop;
     private final Credentials credentials;
@@ -65,7 +65,7 @@ public final class GrpcTransport implements Transport {
                         .withOption(
                                 io.grpc.netty.shaded.io.netty.channel.ChannelOption
                                         .CONNECT_TIMEOUT_MILLIS,
-                                CONNECT_MS);
+                                CONNECT_TIMEOUT_MS);
         if (tls == null) {
             builder.usePlaintext();
         } else {
@@ -76,14 +76,14 @@ public final class GrpcTransport implements Transport {
                     ssl.trustManager(trusted.toFile());
                 }
                 builder.sslContext(ssl.build());
-            } catch (SSLException | IllegalArgumentException unusable) {
+            } catch (SSLException | IllegalArgumentException e) {
                 loop.execute(
                         () ->
                                 listener.ended(
                                         true,
                                         "The trusted certificates cannot be used: "
-                                                + unusable.getMessage()));
-                return new NoStream();
+                                                + e.getMessage()));
+                return new NoOpStream();
             }
         }
         // Asked before there is a channel: the application's supplier may throw.
@@ -117,7 +117,7 @@ public final class GrpcTransport implements Transport {
         private final ManagedChannel channel;
         private final ClientCall<ClientFrame, ServerFrame> call;
         private final Listener listener;
-        private boolean over;
+        private boolean closed;
 
         GrpcStream(ManagedChannel channel, Listener listener) {
             this.channel = channel;
@@ -136,34 +136,34 @@ public final class GrpcTransport implements Transport {
 
         @Override
         public void send(ClientFrame frame) {
-            if (!over) {
+            if (!closed) {
                 call.sendMessage(frame);
             }
         }
 
         @Override
         public void finish() {
-            if (!over) {
+            if (!closed) {
                 call.halfClose();
             }
         }
 
         @Override
         public void abandon() {
-            if (!over) {
-                over = true;
-                free();
+            if (!closed) {
+                closed = true;
+                release();
             }
         }
 
-        private void free() {
+        private void release() {
             open.remove(this);
             channel.shutdownNow();
         }
 
         @Override
         public void onMessage(ServerFrame frame) {
-            if (!over) {
+            if (!closed) {
                 listener.received(frame);
                 call.request(1);
             }
@@ -171,23 +171,23 @@ public final class GrpcTransport implements Transport {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            if (over) {
+            if (closed) {
                 return;
             }
-            over = true;
-            free();
-            listener.ended(isRefusal(status), sentence(status));
+            closed = true;
+            release();
+            listener.ended(isRejection(status), errorMessage(status));
         }
     }
 
-    private static boolean isRefusal(Status status) {
+    private static boolean isRejection(Status status) {
         return switch (status.getCode()) {
             case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT, UNIMPLEMENTED -> true;
             default -> false;
         };
     }
 
-    private static String sentence(Status status) {
+    private static String errorMessage(Status status) {
         String text = status.getDescription();
         Throwable cause = status.getCause();
         while (cause != null && cause.getCause() != null) {
@@ -200,7 +200,7 @@ public final class GrpcTransport implements Transport {
         return reason.isEmpty() || text.contains(reason) ? text : text + ": " + reason;
     }
 
-    private static final class NoStream implements Stream {
+    private static final class NoOpStream implements Stream {
         @Override
         public void send(ClientFrame frame) {}
 

@@ -35,49 +35,49 @@ import java.util.concurrent.TimeUnit;
 public final class Link {
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
 
-    private static final ClientFrame BEAT =
+    private static final ClientFrame HEARTBEAT =
             ClientFrame.newBuilder().setBeat(Beat.getDefaultInstance()).build();
-    private static final ClientFrame QUESTION =
+    private static final ClientFrame PING =
             ClientFrame.newBuilder().setBeat(Beat.newBuilder().setAnswer(true)).build();
 
-    private static final long LOST_MS = 100;
+    private static final long RECONNECT_BACKOFF_MS = 100;
 
     /// A password that is refused costs the node a hash each time.
-    private static final long REFUSED_MS = 1_000;
+    private static final long REJECTED_BACKOFF_MS = 1_000;
 
-    private static final long REFUSED_MAX_MS = 30_000;
-    private static final long GREETING_MS = 5_000;
-    private static final long PAUSE_MS = 500;
-    private static final long GOODBYE_MS = 2_000;
+    private static final long REJECTED_MAX_BACKOFF_MS = 30_000;
+    private static final long HANDSHAKE_TIMEOUT_MS = 5_000;
+    private static final long MIN_PAUSE_MS = 500;
+    private static final long SHUTDOWN_TIMEOUT_MS = 2_000;
 
     private final ClientOptions options;
     private final Loop loop;
     private final Transport transport;
     private final Callbacks callbacks;
-    private final Registrations registrations;
-    private final Subscriptions subscriptions;
+    private final RegistrationTracker registrations;
+    private final SubscriptionTracker subscriptions;
     private final ViewCache cache;
-    private final BackOff backOff;
-    private final BackOff refusals;
-    private final PauseDetector pauses;
-    private final Map<Long, CompletableFuture<List<String>>> lists = new HashMap<>();
+    private final ReconnectBackoff reconnectBackoff;
+    private final ReconnectBackoff rejectionBackoff;
+    private final PauseDetector pauseDetector;
+    private final Map<Long, CompletableFuture<List<String>>> listRequests = new HashMap<>();
 
     private volatile ClientState state;
     private Transport.@Nullable Stream stream;
     private @Nullable SessionKey session;
     private String clusterId = "";
-    private int turn;
-    private int address;
-    private long beatMs;
+    private int generation;
+    private int addressIndex;
+    private long heartbeatMs;
     private long leaseMs;
-    private long heardNanos;
-    private long sentNanos;
-    private long requests;
+    private long lastReceivedNanos;
+    private long lastSentNanos;
+    private long lastRequestId;
     private boolean paused;
-    private long questions;
-    private long answers;
-    private long questionOfPause;
-    private Runnable timer = () -> {};
+    private long pingsSent;
+    private long pongsReceived;
+    private long firstPingAfterPause;
+    private Runnable cancelTimer = () -> {};
 
     public Link(ClientOptions options, Loop loop, Transport transport, Callbacks callbacks) {
         this.options = options;
@@ -85,17 +85,17 @@ public final class Link {
         this.transport = transport;
         this.callbacks = callbacks;
         cache = new ViewCache(loop, callbacks, options.cacheDirectory(), options.namespace());
-        registrations = new Registrations(loop, this::send);
-        subscriptions = new Subscriptions(loop, this::send, cache, callbacks);
-        backOff = new BackOff(loop, LOST_MS, options.maxBackOff().toMillis());
-        refusals =
-                new BackOff(
+        registrations = new RegistrationTracker(loop, this::send);
+        subscriptions = new SubscriptionTracker(loop, this::send, cache, callbacks);
+        reconnectBackoff = new ReconnectBackoff(loop, RECONNECT_BACKOFF_MS, options.maxBackOff().toMillis());
+        rejectionBackoff =
+                new ReconnectBackoff(
                         loop,
-                        REFUSED_MS,
-                        Math.max(REFUSED_MAX_MS, options.maxBackOff().toMillis()));
-        beatMs = options.beat().toMillis();
+                        REJECTED_BACKOFF_MS,
+                        Math.max(REJECTED_MAX_BACKOFF_MS, options.maxBackOff().toMillis()));
+        heartbeatMs = options.beat().toMillis();
         leaseMs = options.lease().toMillis();
-        pauses = new PauseDetector(loop, Math.max(PAUSE_MS, beatMs));
+        pauseDetector = new PauseDetector(loop, Math.max(MIN_PAUSE_MS, heartbeatMs));
         state =
                 new ClientState(
                         Phase.CONNECTING, options.addresses().get(0), loop.wallMs(), 0, 0, "");
@@ -106,8 +106,8 @@ public final class Link {
         loop.execute(
                 () -> {
                     connect();
-                    pauses.next(beatMs);
-                    loop.schedule(beatMs, this::tick);
+                    pauseDetector.expectTickIn(heartbeatMs);
+                    loop.schedule(heartbeatMs, this::tick);
                 });
     }
 
@@ -129,23 +129,23 @@ public final class Link {
 
     /// Names of the services that have instances; fails while no node is connected.
     public CompletableFuture<List<String>> services() {
-        CompletableFuture<List<String>> answer = new CompletableFuture<>();
+        CompletableFuture<List<String>> response = new CompletableFuture<>();
         loop.execute(
                 () -> {
                     if (!state.connected()) {
-                        answer.completeExceptionally(
+                        response.completeExceptionally(
                                 new RefusedException("No node is connected: " + state.problem()));
                         return;
                     }
-                    long request = ++requests;
-                    lists.put(request, answer);
+                    long request = ++lastRequestId;
+                    listRequests.put(request, response);
                     send(
                             ClientFrame.newBuilder()
                                     .setListServices(
                                             ListServices.newBuilder().setRequestId(request))
                                     .build());
                 });
-        return answer;
+        return response;
     }
 
     public CompletableFuture<Void> drain() {
@@ -160,65 +160,65 @@ public final class Link {
         loop.execute(
                 () -> {
                     cache.flush();
-                    Transport.Stream present = stream;
+                    Transport.Stream current = stream;
                     boolean connected = state.connected();
                     // Nothing is said after the goodbye.
                     stream = null;
-                    turn++;
-                    timer.run();
-                    phase(Phase.CLOSED, "The client was closed.");
-                    subscriptions.disconnected();
+                    generation++;
+                    cancelTimer.run();
+                    setPhase(Phase.CLOSED, "The client was closed.");
+                    subscriptions.onDisconnected();
                     registrations.close();
-                    failLists("The client was closed.");
-                    if (present == null || !connected) {
+                    failListRequests("The client was closed.");
+                    if (current == null || !connected) {
                         transport.close();
                         done.complete(null);
                         return;
                     }
-                    goodbye = done;
-                    timer = loop.schedule(GOODBYE_MS, this::leave);
-                    present.finish();
+                    shutdownFuture = done;
+                    cancelTimer = loop.schedule(SHUTDOWN_TIMEOUT_MS, this::finishShutdown);
+                    current.finish();
                 });
         return done;
     }
 
-    private @Nullable CompletableFuture<Void> goodbye;
+    private @Nullable CompletableFuture<Void> shutdownFuture;
 
-    private void leave() {
-        timer.run();
+    private void finishShutdown() {
+        cancelTimer.run();
         transport.close();
-        CompletableFuture<Void> leaving = goodbye;
-        if (leaving != null) {
-            leaving.complete(null);
+        CompletableFuture<Void> future = shutdownFuture;
+        if (future != null) {
+            future.complete(null);
         }
     }
 
     private void connect() {
-        int now = ++turn;
-        timer.run();
-        String to = options.addresses().get(address % options.addresses().size());
-        phase(Phase.CONNECTING, state.problem());
-        heardNanos = loop.nanoTime();
+        int now = ++generation;
+        cancelTimer.run();
+        String target = options.addresses().get(addressIndex % options.addresses().size());
+        setPhase(Phase.CONNECTING, state.problem());
+        lastReceivedNanos = loop.nanoTime();
         Transport.Stream opened;
         try {
-            opened = transport.open(to, new Frames(now));
+            opened = transport.open(target, new StreamListener(now));
         } catch (RuntimeException e) {
             // What the application gave, credentials or an address, is of no use now; it may be
             // later.
-            lostConnection(false, "The connection could not be begun: " + e);
+            onConnectionLost(false, "The connection could not be begun: " + e);
             return;
         }
         stream = opened;
-        timer =
+        cancelTimer =
                 loop.schedule(
-                        GREETING_MS,
+                        HANDSHAKE_TIMEOUT_MS,
                         () -> {
-                            if (now == turn) {
+                            if (now == generation) {
                                 opened.abandon();
-                                lostConnection(
+                                onConnectionLost(
                                         false,
                                         "%s did not answer within %d s."
-                                                .formatted(to, GREETING_MS / 1_000));
+                                                .formatted(target, HANDSHAKE_TIMEOUT_MS / 1_000));
                             }
                         });
         Hello.Builder hello =
@@ -230,47 +230,47 @@ public final class Link {
                         .setLeaseMs((int) options.lease().toMillis())
                         .setGraceMs((int) options.grace().toMillis())
                         .setClusterId(clusterId);
-        SessionKey known = session;
-        if (known != null) {
-            hello.setResume(known);
+        SessionKey previousSession = session;
+        if (previousSession != null) {
+            hello.setResume(previousSession);
         }
         send(ClientFrame.newBuilder().setHello(hello).build());
     }
 
     private void send(ClientFrame frame) {
-        Transport.Stream present = stream;
-        if (present != null) {
-            sentNanos = loop.nanoTime();
-            present.send(frame);
+        Transport.Stream current = stream;
+        if (current != null) {
+            lastSentNanos = loop.nanoTime();
+            current.send(frame);
         }
     }
 
-    private void received(ServerFrame frame) {
-        heardNanos = loop.nanoTime();
+    private void onFrame(ServerFrame frame) {
+        lastReceivedNanos = loop.nanoTime();
         switch (frame.getFrameCase()) {
-            case WELCOME -> welcome(frame.getWelcome());
-            case RESULT -> registrations.result(frame.getResult());
+            case WELCOME -> onWelcome(frame.getWelcome());
+            case RESULT -> registrations.onResult(frame.getResult());
             case UPDATE -> {
-                if (!subscriptions.update(frame.getUpdate())) {
+                if (!subscriptions.onUpdate(frame.getUpdate())) {
                     abandon("The node's update does not fit what this client knows.");
                 }
             }
-            case LOST -> registrations.lost(frame.getLost());
+            case LOST -> registrations.onLeasesLost(frame.getLost());
             case SERVICES -> {
-                CompletableFuture<List<String>> asked =
-                        lists.remove(frame.getServices().getRequestId());
-                if (asked != null) {
-                    asked.complete(
+                CompletableFuture<List<String>> pending =
+                        listRequests.remove(frame.getServices().getRequestId());
+                if (pending != null) {
+                    pending.complete(
                             frame.getServices().getNamesList().stream()
                                     .map(name -> name.toLowerCase(Locale.ROOT))
                                     .toList());
                 }
             }
             case BEAT -> {
-                answers++;
-                if (paused && answers >= questionOfPause) {
+                pongsReceived++;
+                if (paused && pongsReceived >= firstPingAfterPause) {
                     paused = false;
-                    subscriptions.confirmed();
+                    subscriptions.onViewsConfirmed();
                 }
             }
             // A node that is newer says what this client has no use for.
@@ -278,15 +278,15 @@ public final class Link {
         }
     }
 
-    private void welcome(Welcome welcome) {
-        timer.run();
+    private void onWelcome(Welcome welcome) {
+        cancelTimer.run();
         session = welcome.getSession();
         clusterId = welcome.getClusterId();
-        beatMs = Math.max(50, welcome.getBeatIntervalMs());
-        leaseMs = Math.max(beatMs, welcome.getLeaseMs());
+        heartbeatMs = Math.max(50, welcome.getBeatIntervalMs());
+        leaseMs = Math.max(heartbeatMs, welcome.getLeaseMs());
         paused = false;
-        questions = 0;
-        answers = 0;
+        pingsSent = 0;
+        pongsReceived = 0;
         state =
                 new ClientState(
                         state.phase(),
@@ -295,23 +295,23 @@ public final class Link {
                         state.connections() + 1,
                         state.lastPauseMs(),
                         "");
-        phase(Phase.CONNECTED, "");
-        refusals.reset();
+        setPhase(Phase.CONNECTED, "");
+        rejectionBackoff.reset();
         LOG.info(
                 "Connected to {} (node {}, {})",
                 state.address(),
                 welcome.getNodeId(),
                 welcome.getResumed() ? "session resumed" : "new session");
-        registrations.connected(welcome.getResumed());
-        subscriptions.connected(clusterId);
-        int now = turn;
+        registrations.onConnected(welcome.getResumed());
+        subscriptions.onConnected(clusterId);
+        int now = generation;
         // Only a connection that lasts is a reason to come back fast after it.
-        timer =
+        cancelTimer =
                 loop.schedule(
                         leaseMs,
                         () -> {
-                            if (now == turn) {
-                                backOff.reset();
+                            if (now == generation) {
+                                reconnectBackoff.reset();
                             }
                         });
     }
@@ -321,19 +321,19 @@ public final class Link {
             return;
         }
         try {
-            long pause = pauses.tick();
+            long pause = pauseDetector.tick();
             if (pause > 0) {
-                paused(pause);
+                onPause(pause);
             } else if (state.connected()) {
-                beat();
+                heartbeat();
             }
         } finally {
-            pauses.next(beatMs);
-            loop.schedule(beatMs, this::tick);
+            pauseDetector.expectTickIn(heartbeatMs);
+            loop.schedule(heartbeatMs, this::tick);
         }
     }
 
-    private void paused(long ms) {
+    private void onPause(long ms) {
         LOG.warn("This process stood still for about {} ms; its views may be old", ms);
         state =
                 new ClientState(
@@ -346,83 +346,83 @@ public final class Link {
         ClientListener listener = options.listener();
         callbacks.run(() -> listener.onPause(Duration.ofMillis(ms)));
         // What came during the pause is still to be read: the node's silence begins now.
-        heardNanos = loop.nanoTime();
+        lastReceivedNanos = loop.nanoTime();
         paused = true;
-        subscriptions.suspected();
+        subscriptions.onPause();
         // Answers that were under way before say nothing.
-        questionOfPause = questions + 1;
+        firstPingAfterPause = pingsSent + 1;
         if (state.connected()) {
-            ask();
+            sendPing();
         }
     }
 
-    private void ask() {
-        questions++;
-        send(QUESTION);
+    private void sendPing() {
+        pingsSent++;
+        send(PING);
     }
 
-    private void beat() {
+    private void heartbeat() {
         long now = loop.nanoTime();
-        long silentMs = TimeUnit.NANOSECONDS.toMillis(now - heardNanos);
-        if (silentMs > leaseMs) {
-            abandon("The node was not heard for %d ms.".formatted(silentMs));
-        } else if (paused || silentMs >= leaseMs / 3) {
-            ask();
-        } else if (TimeUnit.NANOSECONDS.toMillis(now - sentNanos) >= beatMs / 2) {
-            send(BEAT);
+        long idleMs = TimeUnit.NANOSECONDS.toMillis(now - lastReceivedNanos);
+        if (idleMs > leaseMs) {
+            abandon("The node was not heard for %d ms.".formatted(idleMs));
+        } else if (paused || idleMs >= leaseMs / 3) {
+            sendPing();
+        } else if (TimeUnit.NANOSECONDS.toMillis(now - lastSentNanos) >= heartbeatMs / 2) {
+            send(HEARTBEAT);
         }
     }
 
-    private void abandon(String why) {
-        Transport.Stream present = stream;
-        if (present != null) {
-            present.abandon();
+    private void abandon(String reason) {
+        Transport.Stream current = stream;
+        if (current != null) {
+            current.abandon();
         }
-        lostConnection(false, why);
+        onConnectionLost(false, reason);
     }
 
-    private void lostConnection(boolean refused, String why) {
-        turn++;
-        timer.run();
+    private void onConnectionLost(boolean rejected, String reason) {
+        generation++;
+        cancelTimer.run();
         stream = null;
-        boolean was = state.connected();
-        failLists(why);
-        registrations.disconnected();
-        subscriptions.disconnected();
-        address++;
-        long wait = refused ? refusals.nextMs() : backOff.nextMs();
-        if (refused) {
-            LOG.error("{} refuses this client: {} Next try in {} ms", state.address(), why, wait);
-        } else if (was) {
-            LOG.warn("Lost {}: {} Next try in {} ms", state.address(), why, wait);
+        boolean wasConnected = state.connected();
+        failListRequests(reason);
+        registrations.onDisconnected();
+        subscriptions.onDisconnected();
+        addressIndex++;
+        long delayMs = rejected ? rejectionBackoff.nextMs() : reconnectBackoff.nextMs();
+        if (rejected) {
+            LOG.error("{} refuses this client: {} Next try in {} ms", state.address(), reason, delayMs);
+        } else if (wasConnected) {
+            LOG.warn("Lost {}: {} Next try in {} ms", state.address(), reason, delayMs);
         } else {
-            LOG.info("Could not connect to {}: {} Next try in {} ms", state.address(), why, wait);
+            LOG.info("Could not connect to {}: {} Next try in {} ms", state.address(), reason, delayMs);
         }
-        phase(refused ? Phase.REFUSED : Phase.WAITING, why);
-        int now = turn;
-        timer =
+        setPhase(rejected ? Phase.REFUSED : Phase.WAITING, reason);
+        int now = generation;
+        cancelTimer =
                 loop.schedule(
-                        wait,
+                        delayMs,
                         () -> {
-                            if (now == turn) {
+                            if (now == generation) {
                                 connect();
                             }
                         });
     }
 
-    private void failLists(String why) {
-        List<CompletableFuture<List<String>>> waiting = List.copyOf(lists.values());
-        lists.clear();
-        waiting.forEach(list -> list.completeExceptionally(new RefusedException(why)));
+    private void failListRequests(String reason) {
+        List<CompletableFuture<List<String>>> waiting = List.copyOf(listRequests.values());
+        listRequests.clear();
+        waiting.forEach(list -> list.completeExceptionally(new RefusedException(reason)));
     }
 
-    private void phase(Phase phase, String problem) {
+    private void setPhase(Phase phase, String problem) {
         ClientState before = state;
-        String to = options.addresses().get(address % options.addresses().size());
+        String target = options.addresses().get(addressIndex % options.addresses().size());
         ClientState after =
                 new ClientState(
                         phase,
-                        phase == Phase.CONNECTING ? to : before.address(),
+                        phase == Phase.CONNECTING ? target : before.address(),
                         phase == before.phase() ? before.sinceMs() : loop.wallMs(),
                         before.connections(),
                         before.lastPauseMs(),
@@ -435,26 +435,26 @@ public final class Link {
     }
 
     /// What one try hears; what an earlier one still hears is not listened to.
-    private final class Frames implements Transport.Listener {
-        private final int mine;
+    private final class StreamListener implements Transport.Listener {
+        private final int streamGeneration;
 
-        Frames(int mine) {
-            this.mine = mine;
+        StreamListener(int streamGeneration) {
+            this.streamGeneration = streamGeneration;
         }
 
         @Override
         public void received(ServerFrame frame) {
-            if (mine == turn) {
-                Link.this.received(frame);
+            if (streamGeneration == generation) {
+                Link.this.onFrame(frame);
             }
         }
 
         @Override
-        public void ended(boolean refused, String why) {
-            if (goodbye != null) {
-                leave();
-            } else if (mine == turn) {
-                lostConnection(refused, why);
+        public void ended(boolean rejected, String reason) {
+            if (shutdownFuture != null) {
+                finishShutdown();
+            } else if (streamGeneration == generation) {
+                onConnectionLost(rejected, reason);
             }
         }
     }

@@ -9,20 +9,20 @@ import java.util.concurrent.TimeUnit;
 final class PauseDetector {
 
     private final Loop loop;
-    private final long tolerableMs;
+    private final long toleranceMs;
     private long expectedMs;
     private long lastNanos;
     private long lastWallMs;
 
     /// @param tolerableMs lateness that is no pause
-    PauseDetector(Loop loop, long tolerableMs) {
+    PauseDetector(Loop loop, long toleranceMs) {
         this.loop = loop;
-        this.tolerableMs = tolerableMs;
-        next(0);
+        this.toleranceMs = toleranceMs;
+        expectTickIn(0);
     }
 
     /// The next tick is due in `inMs`.
-    void next(long inMs) {
+    void expectTickIn(long inMs) {
         expectedMs = inMs;
         lastNanos = loop.nanoTime();
         lastWallMs = loop.wallMs();
@@ -32,7 +32,7 @@ final class PauseDetector {
     long tick() {
         long byMonotonic = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - lastNanos);
         long byWall = loop.wallMs() - lastWallMs;
-        long late = Math.max(byMonotonic, byWall) - expectedMs;
-        return late > tolerableMs ? late : 0;
+        long latenessMs = Math.max(byMonotonic, byWall) - expectedMs;
+        return latenessMs > toleranceMs ? latenessMs : 0;
     }
 }

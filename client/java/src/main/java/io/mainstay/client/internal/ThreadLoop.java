@@ -16,35 +16,35 @@ import java.util.concurrent.TimeUnit;
 public final class ThreadLoop implements Loop, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadLoop.class);
 
-    private final ScheduledExecutorService thread;
+    private final ScheduledExecutorService executor;
 
     /// Set on the thread itself.
-    private final ThreadLocal<Boolean> mine = new ThreadLocal<>();
+    private final ThreadLocal<Boolean> isLoopThread = new ThreadLocal<>();
 
     public ThreadLoop(String name) {
         ScheduledThreadPoolExecutor one = new ScheduledThreadPoolExecutor(1, daemon(name));
         one.setRemoveOnCancelPolicy(true);
         one.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        thread = Executors.unconfigurableScheduledExecutorService(one);
+        executor = Executors.unconfigurableScheduledExecutorService(one);
     }
 
     /// Whether the caller runs on it.
     public boolean isCurrent() {
-        return Boolean.TRUE.equals(mine.get());
+        return Boolean.TRUE.equals(isLoopThread.get());
     }
 
     public static ThreadFactory daemon(String name) {
         return work -> {
-            Thread made = new Thread(work, name);
-            made.setDaemon(true);
-            return made;
+            Thread thread = new Thread(work, name);
+            thread.setDaemon(true);
+            return thread;
         };
     }
 
     @Override
     public void execute(Runnable work) {
         try {
-            thread.execute(guarded(work));
+            executor.execute(guarded(work));
         } catch (RejectedExecutionException closed) {
             LOG.debug("The client is closed; dropped {}", work);
         }
@@ -53,7 +53,7 @@ public final class ThreadLoop implements Loop, AutoCloseable {
     @Override
     public Runnable schedule(long delayMs, Runnable work) {
         try {
-            Future<?> task = thread.schedule(guarded(work), delayMs, TimeUnit.MILLISECONDS);
+            Future<?> task = executor.schedule(guarded(work), delayMs, TimeUnit.MILLISECONDS);
             return () -> task.cancel(false);
         } catch (RejectedExecutionException closed) {
             return () -> {};
@@ -62,7 +62,7 @@ public final class ThreadLoop implements Loop, AutoCloseable {
 
     private Runnable guarded(Runnable work) {
         return () -> {
-            mine.set(true);
+            isLoopThread.set(true);
             try {
                 work.run();
             } catch (RuntimeException | Error e) {
@@ -88,6 +88,6 @@ public final class ThreadLoop implements Loop, AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdown();
+        executor.shutdown();
     }
 }

@@ -30,6 +30,6 @@ public interface Transport extends AutoCloseable {
 
         /// @param refused the node does not want this client as it is: trying again soon is of no use
         /// @param why one sentence
-        void ended(boolean refused, String why);
+        void ended(boolean rejected, String reason);
     }
 }

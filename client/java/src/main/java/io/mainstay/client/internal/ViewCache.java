@@ -33,15 +33,15 @@ final class ViewCache {
     private static final Logger LOG = LoggerFactory.getLogger(ViewCache.class);
 
     private static final int MAGIC = 0x4d53_5631;
-    private static final int HEAD_BYTES = 4 + 4 + 8 + 2;
+    private static final int HEADER_BYTES = 4 + 4 + 8 + 2;
     private static final long MAX_BYTES = 64L << 20;
-    private static final long PUT_OFF_MS = 1_000;
+    private static final long WRITE_DELAY_MS = 1_000;
 
     private final Loop loop;
     private final Callbacks callbacks;
     private final @Nullable Path directory;
     private final String namespace;
-    private final Map<Path, Snapshot> waiting = new HashMap<>();
+    private final Map<Path, Snapshot> pendingWrites = new HashMap<>();
 
     /// @param savedAtMs Unix ms when a node said that it holds
     /// @param update a full one
@@ -58,16 +58,16 @@ final class ViewCache {
         if (directory == null) {
             return;
         }
-        if (waiting.isEmpty()) {
-            loop.schedule(PUT_OFF_MS, this::flush);
+        if (pendingWrites.isEmpty()) {
+            loop.schedule(WRITE_DELAY_MS, this::flush);
         }
-        waiting.put(file(directory, service, selector), snapshot);
+        pendingWrites.put(file(directory, service, selector), snapshot);
     }
 
     /// Begins to write what was put off.
     void flush() {
-        Map<Path, Snapshot> now = Map.copyOf(waiting);
-        waiting.clear();
+        Map<Path, Snapshot> now = Map.copyOf(pendingWrites);
+        pendingWrites.clear();
         if (!now.isEmpty()) {
             callbacks.run(() -> now.forEach(ViewCache::write));
         }
@@ -85,22 +85,22 @@ final class ViewCache {
             return Optional.of(parse(ByteBuffer.wrap(Files.readAllBytes(file)), service));
         } catch (NoSuchFileException none) {
             return Optional.empty();
-        } catch (IOException unreadable) {
+        } catch (IOException e) {
             LOG.warn(
                     "The cached view of {} is not used, {}: {}",
                     service,
                     file,
-                    unreadable.getMessage());
+                    e.getMessage());
             return Optional.empty();
         }
     }
 
     private static Snapshot parse(ByteBuffer file, String service) throws IOException {
-        if (file.remaining() < HEAD_BYTES || file.getInt() != MAGIC) {
+        if (file.remaining() < HEADER_BYTES || file.getInt() != MAGIC) {
             throw new IOException("it is no file of a view");
         }
-        int sum = file.getInt();
-        if (sum != sumOf(file)) {
+        int crc = file.getInt();
+        if (crc != checksum(file)) {
             throw new IOException("it is damaged");
         }
         long savedAtMs = file.getLong();
@@ -108,7 +108,7 @@ final class ViewCache {
         file.get(cluster);
         try {
             Update update = Update.parseFrom(file);
-            if (!update.getService().equals(Wire.service(service))) {
+            if (!update.getService().equals(ProtoConverter.service(service))) {
                 throw new IOException("it is of " + update.getService());
             }
             return new Snapshot(new String(cluster, StandardCharsets.UTF_8), savedAtMs, update);
@@ -120,36 +120,36 @@ final class ViewCache {
     private static void write(Path file, Snapshot snapshot) {
         byte[] cluster = snapshot.clusterId().getBytes(StandardCharsets.UTF_8);
         byte[] update = snapshot.update().toByteArray();
-        ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + cluster.length + update.length);
+        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + cluster.length + update.length);
         bytes.putInt(MAGIC).putInt(0).putLong(snapshot.savedAtMs());
         bytes.putShort((short) cluster.length).put(cluster).put(update).flip();
-        bytes.putInt(4, sumOf(bytes.duplicate().position(8)));
+        bytes.putInt(4, checksum(bytes.duplicate().position(8)));
         try {
             Path directory = file.toAbsolutePath().getParent();
             if (directory == null) {
                 throw new IOException("it is in no directory");
             }
             Files.createDirectories(directory);
-            Path fresh = Files.createTempFile(directory, "view", ".new");
+            Path tempFile = Files.createTempFile(directory, "view", ".new");
             try {
-                Files.write(fresh, bytes.array());
+                Files.write(tempFile, bytes.array());
                 Files.move(
-                        fresh,
+                        tempFile,
                         file,
                         StandardCopyOption.REPLACE_EXISTING,
                         StandardCopyOption.ATOMIC_MOVE);
             } finally {
-                Files.deleteIfExists(fresh);
+                Files.deleteIfExists(tempFile);
             }
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("The view could not be kept in {}: {}", file, e.toString());
         }
     }
 
-    private static int sumOf(ByteBuffer bytes) {
-        CRC32C sum = new CRC32C();
-        sum.update(bytes.duplicate());
-        return (int) sum.getValue();
+    private static int checksum(ByteBuffer bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes.duplicate());
+        return (int) crc.getValue();
     }
 
     private Path file(Path directory, String service, Selector selector) {
@@ -159,16 +159,16 @@ final class ViewCache {
                     new java.util.TreeSet<>(selector.zones())
                             + " "
                             + new TreeMap<>(selector.labels());
-            name += "~" + sumText(all);
+            name += "~" + shortDigest(all);
         }
         String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8);
         // Names of files end somewhere.
         return directory.resolve(
-                (encoded.length() > 180 ? encoded.substring(0, 160) + sumText(name) : encoded)
+                (encoded.length() > 180 ? encoded.substring(0, 160) + shortDigest(name) : encoded)
                         + ".view");
     }
 
-    private static String sumText(String text) {
+    private static String shortDigest(String text) {
         try {
             byte[] digest =
                     java.security.MessageDigest.getInstance("SHA-256")

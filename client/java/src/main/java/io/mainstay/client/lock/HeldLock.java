@@ -27,14 +27,14 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /// Runs once when the lock is lost, on the thread that keeps the session; at once if it is lost already.
-    public void onLost(Runnable then) {
-        session.onLost(then);
+    public void onLost(Runnable callback) {
+        session.onLost(callback);
     }
 
     /// Gives it back; the next in line has it then.
     @Override
     public void close() {
-        session.giveBack(name, holder);
+        session.release(name, holder);
     }
 
     @Override

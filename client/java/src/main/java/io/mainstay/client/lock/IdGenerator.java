@@ -1,7 +1,7 @@
 package io.mainstay.client.lock;
 
 import io.mainstay.client.Credentials;
-import io.mainstay.client.lock.LockCalls.Answer;
+import io.mainstay.client.lock.CoordinationApiClient.Response;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,94 +22,94 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class IdGenerator {
 
     private static final long EPOCH_MS = 1_767_225_600_000L;
-    private static final int NUMBER_BITS = 12;
+    private static final int SEQUENCE_BITS = 12;
     private static final int WORKER_BITS = 10;
     private static final long SPAN_MS = 10_000;
-    private static final int TRIES = 20;
-    private static final long PAUSE_MS = 250;
+    private static final int MAX_RETRIES = 20;
+    private static final long RETRY_BACKOFF_MS = 250;
 
-    private final LockCalls calls;
+    private final CoordinationApiClient api;
 
     /// The millisecond and number of the latest id; it only rises, over all stretches.
     private final AtomicLong latest = new AtomicLong();
 
-    private final AtomicBoolean asking = new AtomicBoolean();
+    private final AtomicBoolean prefetching = new AtomicBoolean();
     private volatile Span span = new Span(0, 0, 0);
 
     /// The one behind it, if it came early.
-    private volatile @Nullable Span next;
+    private volatile @Nullable Span nextSpan;
 
     /// @param from milliseconds since 2026; `until` is behind the last
     private record Span(long worker, long from, long until) {}
 
-    private IdGenerator(LockCalls calls) {
-        this.calls = calls;
+    private IdGenerator(CoordinationApiClient api) {
+        this.api = api;
     }
 
     /// @param nodes addresses of the admin API, `http://localhost:8700`; where one is silent another is asked
     public static IdGenerator of(List<URI> nodes, Credentials credentials) {
-        return new IdGenerator(new LockCalls(nodes, credentials));
+        return new IdGenerator(new CoordinationApiClient(nodes, credentials));
     }
 
     /// @throws LockException if a stretch is needed and the node gives none
     public long next() {
         while (true) {
-            Span own = span;
+            Span current = span;
             long now = System.currentTimeMillis() - EPOCH_MS;
-            long before = latest.get();
-            long at = Math.max(before + 1, Math.max(now, own.from) << NUMBER_BITS);
-            long ms = at >>> NUMBER_BITS;
-            if (ms >= own.until) {
-                goOn(own);
+            long previous = latest.get();
+            long candidate = Math.max(previous + 1, Math.max(now, current.from) << SEQUENCE_BITS);
+            long ms = candidate >>> SEQUENCE_BITS;
+            if (ms >= current.until) {
+                advanceSpan(current);
                 continue;
             }
-            if (latest.compareAndSet(before, at)) {
-                if (own.until - ms < SPAN_MS / 2 && next == null) {
-                    askEarly();
+            if (latest.compareAndSet(previous, candidate)) {
+                if (current.until - ms < SPAN_MS / 2 && nextSpan == null) {
+                    prefetchSpan();
                 }
-                return ms << (NUMBER_BITS + WORKER_BITS)
-                        | own.worker << NUMBER_BITS
-                        | (at & ((1 << NUMBER_BITS) - 1));
+                return ms << (SEQUENCE_BITS + WORKER_BITS)
+                        | current.worker << SEQUENCE_BITS
+                        | (candidate & ((1 << SEQUENCE_BITS) - 1));
             }
         }
     }
 
-    private void askEarly() {
-        if (asking.compareAndSet(false, true)) {
+    private void prefetchSpan() {
+        if (prefetching.compareAndSet(false, true)) {
             CompletableFuture.runAsync(
                     () -> {
                         try {
-                            next = ask();
-                        } catch (LockException later) {
+                            nextSpan = fetchSpan();
+                        } catch (LockException ignored) {
                             // Whoever needs it asks again, and tells.
                         } finally {
-                            asking.set(false);
+                            prefetching.set(false);
                         }
                     });
         }
     }
 
-    private synchronized void goOn(Span used) {
-        if (span == used) {
-            Span early = next;
-            next = null;
+    private synchronized void advanceSpan(Span exhausted) {
+        if (span == exhausted) {
+            Span prefetched = nextSpan;
+            nextSpan = null;
             long now = System.currentTimeMillis() - EPOCH_MS;
-            span = early != null && early.until > now ? early : ask();
+            span = prefetched != null && prefetched.until > now ? prefetched : fetchSpan();
         }
     }
 
-    private Span ask() {
-        for (int left = TRIES; ; left--) {
+    private Span fetchSpan() {
+        for (int retriesLeft = MAX_RETRIES; ; retriesLeft--) {
             try {
-                Answer answer = calls.call("POST", "ids", "{\"spanMs\":" + SPAN_MS + "}");
-                if (!answer.isPassing() || left == 0) {
-                    answer.orThrow();
+                Response response = api.call("POST", "ids", "{\"spanMs\":" + SPAN_MS + "}");
+                if (!response.isRetryable() || retriesLeft == 0) {
+                    response.throwIfFailed();
                     return new Span(
-                            answer.number("worker"),
-                            answer.number("fromMs"),
-                            answer.number("untilMs"));
+                            response.number("worker"),
+                            response.number("fromMs"),
+                            response.number("untilMs"));
                 }
-                Thread.sleep(PAUSE_MS);
+                Thread.sleep(RETRY_BACKOFF_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new LockException("interrupted while the node was asked for ids");

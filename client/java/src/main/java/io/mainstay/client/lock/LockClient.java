@@ -1,7 +1,7 @@
 package io.mainstay.client.lock;
 
 import io.mainstay.client.Credentials;
-import io.mainstay.client.lock.LockCalls.Answer;
+import io.mainstay.client.lock.CoordinationApiClient.Response;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,31 +28,31 @@ import java.util.stream.Collectors;
 public final class LockClient implements AutoCloseable {
 
     /// Permits of a lock that is no semaphore.
-    private static final int ALL = Integer.MAX_VALUE;
+    private static final int ALL_PERMITS = Integer.MAX_VALUE;
 
     /// Of one call; who waits longer calls again.
-    private static final long WAIT_MS = 20_000;
+    private static final long MAX_WAIT_PER_REQUEST_MS = 20_000;
 
-    private static final long FOR_EVER_MS = Long.MAX_VALUE / 4_000_000;
-    private static final long PAUSE_MS = 200;
-    private static final Duration USUAL_SESSION = Duration.ofSeconds(15);
+    private static final long FOREVER_MS = Long.MAX_VALUE / 4_000_000;
+    private static final long RETRY_BACKOFF_MS = 200;
+    private static final Duration DEFAULT_SESSION_TIMEOUT = Duration.ofSeconds(15);
 
-    private final LockCalls calls;
-    private final Duration wanted;
+    private final CoordinationApiClient api;
+    private final Duration sessionTimeout;
 
     /// Guarded by this.
     private @Nullable LockSession session;
 
     private boolean closed;
 
-    private LockClient(LockCalls calls, Duration wanted) {
-        this.calls = calls;
-        this.wanted = wanted;
+    private LockClient(CoordinationApiClient api, Duration sessionTimeout) {
+        this.api = api;
+        this.sessionTimeout = sessionTimeout;
     }
 
     /// @param node address of its admin API, `http://localhost:8700`
     public static LockClient of(URI node, Credentials credentials) {
-        return of(node, credentials, USUAL_SESSION);
+        return of(node, credentials, DEFAULT_SESSION_TIMEOUT);
     }
 
     /// @param session after so much silence others get the locks; the node has bounds for it
@@ -63,26 +63,26 @@ public final class LockClient implements AutoCloseable {
     /// @param nodes of one cluster: where one is silent another is asked, and the locks stay
     /// @param session as above
     public static LockClient of(List<URI> nodes, Credentials credentials, Duration session) {
-        return new LockClient(new LockCalls(nodes, credentials), session);
+        return new LockClient(new CoordinationApiClient(nodes, credentials), session);
     }
 
     /// Waits until nobody else has the lock.
     ///
     /// @throws LockException if the node refuses, or the session ended while waiting
     public HeldLock lock(String name) throws InterruptedException {
-        return take(name, ALL, ALL, FOR_EVER_MS)
+        return take(name, ALL_PERMITS, ALL_PERMITS, FOREVER_MS)
                 .orElseThrow(() -> new LockException("the lock " + name + " did not come"));
     }
 
     /// @param wait zero: not at all
     /// @return empty if others had it all the time
     public Optional<HeldLock> tryLock(String name, Duration wait) throws InterruptedException {
-        return take(name, ALL, ALL, wait.toMillis());
+        return take(name, ALL_PERMITS, ALL_PERMITS, wait.toMillis());
     }
 
     /// Takes the lock together with others who share it, and with nobody who has it by [#lock].
     public Optional<HeldLock> tryShare(String name, Duration wait) throws InterruptedException {
-        return take(name, 1, ALL, wait.toMillis());
+        return take(name, 1, ALL_PERMITS, wait.toMillis());
     }
 
     /// Takes permits of a semaphore.
@@ -106,41 +106,41 @@ public final class LockClient implements AutoCloseable {
     ///
     /// @param data for others to see, such as an address
     public HeldLock join(String group, String data) throws InterruptedException {
-        return take("group:" + group, 1, ALL, FOR_EVER_MS, data)
+        return take("group:" + group, 1, ALL_PERMITS, FOREVER_MS, data)
                 .orElseThrow(() -> new LockException("the group " + group + " cannot be joined"));
     }
 
     /// Data of the members of a group, in the order in which they came.
     public List<String> members(String group) throws InterruptedException {
-        Answer answer =
-                calls.call(
-                        "GET", "groups/" + LockCalls.part(group) + "?changedAfter=-1&waitMs=1", "");
-        answer.orThrow();
-        return answer.texts("data");
+        Response response =
+                api.call(
+                        "GET", "groups/" + CoordinationApiClient.encodeSegment(group) + "?changedAfter=-1&waitMs=1", "");
+        response.throwIfFailed();
+        return response.strings("data");
     }
 
     /// Adds to a counter and returns its new value. A call that fails may have counted.
-    public long count(String name, int more) throws InterruptedException {
-        Answer answer =
-                calls.call("POST", "counters/" + LockCalls.part(name), "{\"add\":" + more + "}");
-        answer.orThrow();
-        return answer.number("value");
+    public long count(String name, int delta) throws InterruptedException {
+        Response response =
+                api.call("POST", "counters/" + CoordinationApiClient.encodeSegment(name), "{\"add\":" + delta + "}");
+        response.throwIfFailed();
+        return response.number("value");
     }
 
     /// Adds to a counter unless that would leave it below `least`: `take("seats", -2, 0)` takes two seats if there are two. A call that fails may have counted.
     ///
     /// @return the new value; empty if there is too little
-    public OptionalLong take(String counter, int more, int least) throws InterruptedException {
-        Answer answer =
-                calls.call(
+    public OptionalLong take(String counter, int delta, int min) throws InterruptedException {
+        Response response =
+                api.call(
                         "POST",
-                        "counters/" + LockCalls.part(counter),
-                        "{\"add\":%d,\"least\":%d}".formatted(more, least));
-        if (answer.is("too-little")) {
+                        "counters/" + CoordinationApiClient.encodeSegment(counter),
+                        "{\"add\":%d,\"least\":%d}".formatted(delta, min));
+        if (response.isConflict("too-little")) {
             return OptionalLong.empty();
         }
-        answer.orThrow();
-        return OptionalLong.of(answer.number("value"));
+        response.throwIfFailed();
+        return OptionalLong.of(response.number("value"));
     }
 
     /// Adds keys to a filter, which is made with the first of them.
@@ -149,30 +149,30 @@ public final class LockClient implements AutoCloseable {
     /// @param keys up to 10,000
     public void remember(String filter, int expected, Collection<String> keys)
             throws InterruptedException {
-        String all = keys.stream().map(LockCalls::quoted).collect(Collectors.joining(","));
-        calls.call(
+        String all = keys.stream().map(CoordinationApiClient::quoteJson).collect(Collectors.joining(","));
+        api.call(
                         "POST",
-                        "filters/" + LockCalls.part(filter),
+                        "filters/" + CoordinationApiClient.encodeSegment(filter),
                         "{\"expected\":%d,\"add\":[%s]}".formatted(expected, all))
-                .orThrow();
+                .throwIfFailed();
     }
 
     /// Whether a key may have been added to a filter: "no" is certain, "yes" is wrong for one key in a hundred.
     public boolean mayKnow(String filter, String key) throws InterruptedException {
-        Answer answer =
-                calls.call(
+        Response response =
+                api.call(
                         "GET",
-                        "filters/" + LockCalls.part(filter) + "?key=" + LockCalls.part(key),
+                        "filters/" + CoordinationApiClient.encodeSegment(filter) + "?key=" + CoordinationApiClient.encodeSegment(key),
                         "");
-        answer.orThrow();
-        return answer.body().contains("\"mayHave\":true");
+        response.throwIfFailed();
+        return response.body().contains("\"mayHave\":true");
     }
 
     /// Texts that one process makes for all.
     ///
     /// @param ttl how long each lasts, a second to 24 days
     public SharedCache cache(String name, Duration ttl) {
-        return new SharedCache(calls, name, ttl);
+        return new SharedCache(api, name, ttl);
     }
 
     private Optional<HeldLock> take(String name, int permits, int of, long waitMs)
@@ -182,19 +182,19 @@ public final class LockClient implements AutoCloseable {
 
     private Optional<HeldLock> take(String name, int permits, int of, long waitMs, String data)
             throws InterruptedException {
-        LockSession own = session();
+        LockSession lockSession = session();
         String holder = UUID.randomUUID().toString();
         try {
-            return take(own, name, holder, permits, of, waitMs, data);
-        } catch (InterruptedException stopped) {
+            return take(lockSession, name, holder, permits, of, waitMs, data);
+        } catch (InterruptedException e) {
             // It may stand in line, or have the lock.
-            own.giveBack(name, holder);
-            throw stopped;
+            lockSession.release(name, holder);
+            throw e;
         }
     }
 
     private Optional<HeldLock> take(
-            LockSession own,
+            LockSession lockSession,
             String name,
             String holder,
             int permits,
@@ -202,38 +202,38 @@ public final class LockClient implements AutoCloseable {
             long waitMs,
             String data)
             throws InterruptedException {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (true) {
-            long left = waitMs - (System.nanoTime() - began) / 1_000_000;
+            long remainingMs = waitMs - (System.nanoTime() - startNanos) / 1_000_000;
             String body =
                     "{\"session\":\"%s\",\"holder\":\"%s\",\"permits\":%d,\"of\":%d,\"data\":%s,\"waitMs\":%d}"
                             .formatted(
-                                    own.id(),
+                                    lockSession.id(),
                                     holder,
                                     permits,
                                     of,
-                                    LockCalls.quoted(data),
-                                    Math.max(0, Math.min(left, WAIT_MS)));
-            Answer answer = calls.call("PUT", "locks/" + LockCalls.part(name), body);
-            if (answer.status() == 200) {
-                return Optional.of(own.held(name, holder, answer.number("token")));
+                                    CoordinationApiClient.quoteJson(data),
+                                    Math.max(0, Math.min(remainingMs, MAX_WAIT_PER_REQUEST_MS)));
+            Response response = api.call("PUT", "locks/" + CoordinationApiClient.encodeSegment(name), body);
+            if (response.status() == 200) {
+                return Optional.of(lockSession.newHeldLock(name, holder, response.number("token")));
             }
-            if (own.isLost()) {
+            if (lockSession.isLost()) {
                 throw new LockException("the session ended while waiting for the lock " + name);
             }
-            boolean busy = answer.is("busy");
-            if (!busy && !answer.isPassing()) {
-                answer.orThrow();
+            boolean busy = response.isConflict("busy");
+            if (!busy && !response.isRetryable()) {
+                response.throwIfFailed();
             }
-            if (left <= 0) {
-                own.giveBack(name, holder);
+            if (remainingMs <= 0) {
+                lockSession.release(name, holder);
                 return Optional.empty();
             }
             if (Thread.interrupted()) {
                 throw new InterruptedException("while waiting for the lock " + name);
             }
             if (!busy) {
-                Thread.sleep(PAUSE_MS);
+                Thread.sleep(RETRY_BACKOFF_MS);
             }
         }
     }
@@ -242,12 +242,12 @@ public final class LockClient implements AutoCloseable {
         if (closed) {
             throw new LockException("the client is closed");
         }
-        LockSession present = session;
-        if (present == null || present.isLost()) {
-            present = LockSession.begin(calls, wanted);
-            session = present;
+        LockSession current = session;
+        if (current == null || current.isLost()) {
+            current = LockSession.open(api, sessionTimeout);
+            session = current;
         }
-        return present;
+        return current;
     }
 
     /// Gives back all locks.

@@ -1,6 +1,6 @@
 package io.mainstay.client.lock;
 
-import io.mainstay.client.lock.LockCalls.Answer;
+import io.mainstay.client.lock.CoordinationApiClient.Response;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,82 +18,82 @@ final class LockSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LockSession.class);
 
     /// In the time of a session.
-    private static final int BEATS = 4;
+    private static final int HEARTBEATS_PER_TIMEOUT = 4;
 
     /// After a beat that was not answered.
-    private static final long AGAIN_MS = 50;
+    private static final long RETRY_MS = 50;
 
-    private static final long AGAIN_NANOS = AGAIN_MS * 1_000_000;
+    private static final long RETRY_NANOS = RETRY_MS * 1_000_000;
 
-    private final LockCalls calls;
+    private final CoordinationApiClient api;
     private final String id;
     private final long timeoutNanos;
-    private final Thread beats;
+    private final Thread heartbeatThread;
 
     /// Calls that give locks back and that no node has answered: while this session lives nobody else would ever get those locks.
-    private final BlockingQueue<String> unheardReturns = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> pendingReleases = new LinkedBlockingQueue<>();
 
     /// When the last call began that the node answered: its own time began later.
-    private volatile long heardNanos;
+    private volatile long lastRenewedNanos;
 
     private volatile boolean lost;
 
     /// Guarded by this.
     private final List<Runnable> listeners = new ArrayList<>();
 
-    private LockSession(LockCalls calls, String id, long timeoutMs, long askedNanos) {
-        this.calls = calls;
+    private LockSession(CoordinationApiClient api, String id, long timeoutMs, long requestedNanos) {
+        this.api = api;
         this.id = id;
         this.timeoutNanos = timeoutMs * 1_000_000;
-        this.heardNanos = askedNanos;
-        this.beats = new Thread(this::beat, "mainstay-locks");
-        beats.setDaemon(true);
-        beats.start();
+        this.lastRenewedNanos = requestedNanos;
+        this.heartbeatThread = new Thread(this::heartbeatLoop, "mainstay-locks");
+        heartbeatThread.setDaemon(true);
+        heartbeatThread.start();
     }
 
-    static LockSession begin(LockCalls calls, Duration wanted) throws InterruptedException {
-        long asked = System.nanoTime();
-        Answer answer = calls.call("POST", "sessions", "{\"timeoutMs\":" + wanted.toMillis() + "}");
-        answer.orThrow();
-        return new LockSession(calls, answer.text("session"), answer.number("timeoutMs"), asked);
+    static LockSession open(CoordinationApiClient api, Duration requestedTimeout) throws InterruptedException {
+        long sentNanos = System.nanoTime();
+        Response response = api.call("POST", "sessions", "{\"timeoutMs\":" + requestedTimeout.toMillis() + "}");
+        response.throwIfFailed();
+        return new LockSession(api, response.string("session"), response.number("timeoutMs"), sentNanos);
     }
 
     String id() {
         return id;
     }
 
-    private void beat() {
+    private void heartbeatLoop() {
         // A node that stands still must leave time to ask another one.
-        Duration patience = Duration.ofNanos(timeoutNanos / BEATS);
-        long pauseMs = patience.toMillis();
-        long nextBeat = System.nanoTime() + patience.toNanos();
+        Duration interval = Duration.ofNanos(timeoutNanos / HEARTBEATS_PER_TIMEOUT);
+        long pauseMs = interval.toMillis();
+        long nextHeartbeatNanos = System.nanoTime() + interval.toNanos();
         try {
             while (!isLost()) {
-                String unheard = unheardReturns.poll(pauseMs, TimeUnit.MILLISECONDS);
-                if (unheard != null && calls.call("DELETE", unheard, "", patience).isPassing()) {
-                    unheardReturns.add(unheard);
-                    Thread.sleep(AGAIN_MS);
+                String releasePath = pendingReleases.poll(pauseMs, TimeUnit.MILLISECONDS);
+                if (releasePath != null && api.call("DELETE", releasePath, "", interval).isRetryable()) {
+                    pendingReleases.add(releasePath);
+                    Thread.sleep(RETRY_MS);
                 }
-                long asked = System.nanoTime();
-                if (asked - nextBeat >= 0) {
-                    Answer answer = calls.call("PUT", "sessions/" + id, "", patience);
-                    nextBeat = asked + (answer.isPassing() ? AGAIN_NANOS : patience.toNanos());
-                    if (answer.status() == 200) {
-                        heardNanos = asked;
-                    } else if (answer.status() == 404) {
+                long sentNanos = System.nanoTime();
+                if (sentNanos - nextHeartbeatNanos >= 0) {
+                    Response response = api.call("PUT", "sessions/" + id, "", interval);
+                    nextHeartbeatNanos = sentNanos + (response.isRetryable() ? RETRY_NANOS : interval.toNanos());
+                    if (response.status() == 200) {
+                        lastRenewedNanos = sentNanos;
+                    } else if (response.status() == 404) {
                         lost = true;
                     }
                 }
-                pauseMs = Math.max(0, (nextBeat - System.nanoTime()) / 1_000_000 + 1);
+                pauseMs = Math.max(0, (nextHeartbeatNanos - System.nanoTime()) / 1_000_000 + 1);
             }
             LOG.warn("the node was not heard for too long: others may have the locks");
-            lose();
+            markLost();
         } catch (InterruptedException closed) {
-            lose();
+            markLost();
         }
     }
 
-    private void lose() {
+    private void markLost() {
         List<Runnable> all;
         synchronized (this) {
             lost = true;
@@ -105,36 +105,36 @@ final class LockSession implements AutoCloseable {
 
     /// Also true before anybody has noticed: a process that stood still for long has lost its locks.
     boolean isLost() {
-        return lost || System.nanoTime() - heardNanos > timeoutNanos;
+        return lost || System.nanoTime() - lastRenewedNanos > timeoutNanos;
     }
 
-    void onLost(Runnable then) {
+    void onLost(Runnable callback) {
         synchronized (this) {
             if (!lost) {
-                listeners.add(then);
+                listeners.add(callback);
                 return;
             }
         }
-        then.run();
+        callback.run();
     }
 
-    HeldLock held(String name, String holder, long token) {
+    HeldLock newHeldLock(String name, String holder, long token) {
         return new HeldLock(this, name, holder, token);
     }
 
     /// Should no node hear it, it is said again until one does, or the session is over.
-    void giveBack(String name, String holder) {
-        String path = "locks/" + LockCalls.part(name) + "?session=" + id + "&holder=" + holder;
-        if (!isLost() && !calls.tell("DELETE", path)) {
-            unheardReturns.add(path);
+    void release(String name, String holder) {
+        String path = "locks/" + CoordinationApiClient.encodeSegment(name) + "?session=" + id + "&holder=" + holder;
+        if (!isLost() && !api.callUninterruptibly("DELETE", path)) {
+            pendingReleases.add(path);
         }
     }
 
     @Override
     public void close() {
         if (!isLost()) {
-            calls.tell("DELETE", "sessions/" + id);
+            api.callUninterruptibly("DELETE", "sessions/" + id);
         }
-        beats.interrupt();
+        heartbeatThread.interrupt();
     }
 }

@@ -1,6 +1,6 @@
 package io.mainstay.client.lock;
 
-import io.mainstay.client.lock.LockCalls.Answer;
+import io.mainstay.client.lock.CoordinationApiClient.Response;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,16 +17,16 @@ import java.time.Duration;
 /// Thread-safe; calls block and suit virtual threads.
 public final class SharedCache {
 
-    private static final Duration LOAD = Duration.ofSeconds(30);
+    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(30);
     private static final long WAIT_MS = 10_000;
 
-    private final LockCalls calls;
+    private final CoordinationApiClient api;
     private final String path;
     private final long ttlMs;
 
-    SharedCache(LockCalls calls, String name, Duration ttl) {
-        this.calls = calls;
-        this.path = "caches/" + LockCalls.part(name) + "/";
+    SharedCache(CoordinationApiClient api, String name, Duration ttl) {
+        this.api = api;
+        this.path = "caches/" + CoordinationApiClient.encodeSegment(name) + "/";
         this.ttlMs = ttl.toMillis();
     }
 
@@ -41,38 +41,38 @@ public final class SharedCache {
     /// Finds a text, or makes it if nobody else does.
     public <E extends Exception> @Nullable String get(String key, Maker<E> maker)
             throws E, InterruptedException {
-        Answer answer =
-                calls.call(
+        Response response =
+                api.call(
                         "POST",
-                        path + LockCalls.part(key),
+                        path + CoordinationApiClient.encodeSegment(key),
                         "{\"ttlMs\":%d,\"loadMs\":%d,\"waitMs\":%d}"
-                                .formatted(ttlMs, LOAD.toMillis(), WAIT_MS));
-        if (answer.status() != 200) {
+                                .formatted(ttlMs, LOAD_TIMEOUT.toMillis(), WAIT_MS));
+        if (response.status() != 200) {
             return maker.make();
         }
-        if (answer.body().startsWith("{\"value\":")) {
-            return answer.texts("value").stream().findFirst().orElse(null);
+        if (response.body().startsWith("{\"value\":")) {
+            return response.strings("value").stream().findFirst().orElse(null);
         }
-        return make(key, answer.text("load"), maker);
+        return loadAndStore(key, response.string("load"), maker);
     }
 
-    private <E extends Exception> @Nullable String make(String key, String token, Maker<E> maker)
+    private <E extends Exception> @Nullable String loadAndStore(String key, String token, Maker<E> maker)
             throws E, InterruptedException {
-        boolean made = false;
+        boolean loaded = false;
         try {
-            String text = maker.make();
-            made = true;
+            String value = maker.make();
+            loaded = true;
             // Whether it is kept is not this caller's concern.
-            calls.call(
+            api.call(
                     "PUT",
-                    path + LockCalls.part(key),
+                    path + CoordinationApiClient.encodeSegment(key),
                     "{\"value\":%s,\"ttlMs\":%d,\"load\":\"%s\"}"
                             .formatted(
-                                    text == null ? "null" : LockCalls.quoted(text), ttlMs, token));
-            return text;
+                                    value == null ? "null" : CoordinationApiClient.quoteJson(value), ttlMs, token));
+            return value;
         } finally {
-            if (!made) {
-                calls.tell("DELETE", path + LockCalls.part(key) + "?load=" + token);
+            if (!loaded) {
+                api.callUninterruptibly("DELETE", path + CoordinationApiClient.encodeSegment(key) + "?load=" + token);
             }
         }
     }
@@ -81,6 +81,6 @@ public final class SharedCache {
     ///
     /// @throws LockException if the node refuses or cannot be asked: the old text may come back
     public void remove(String key) throws InterruptedException {
-        calls.call("DELETE", path + LockCalls.part(key), "").orThrow();
+        api.call("DELETE", path + CoordinationApiClient.encodeSegment(key), "").throwIfFailed();
     }
 }

@@ -36,60 +36,60 @@ class LoadBalancerTest {
         return Instance.of("orders", id, id + ".example", 8080);
     }
 
-    private void have(Instance... instances) {
+    private void setInstances(Instance... instances) {
         view.set(view(List.of(instances)));
     }
 
     private LoadBalancer balancer(Policy policy) {
-        return LoadBalancer.of(view::get, policy).timed(nanos::get);
+        return LoadBalancer.of(view::get, policy).withClock(nanos::get);
     }
 
-    private static String take(LoadBalancer balancer) {
+    private static String callOnce(LoadBalancer balancer) {
         Pick pick = balancer.pick().orElseThrow();
         pick.succeeded();
         return pick.instance().instanceId();
     }
 
-    private Map<String, Integer> shares(LoadBalancer balancer, int calls) {
+    private Map<String, Integer> countPicks(LoadBalancer balancer, int calls) {
         Map<String, Integer> shares = new HashMap<>();
         for (int i = 0; i < calls; i++) {
-            shares.merge(take(balancer), 1, Integer::sum);
+            shares.merge(callOnce(balancer), 1, Integer::sum);
         }
         return shares;
     }
 
     @Test
-    void whoIsNotUpGetsNothing() {
+    void instancesThatAreNotUpGetNoCalls() {
         LoadBalancer balancer = balancer(Policy.roundRobin());
         assertThat(balancer.pick()).isEmpty();
-        have(
+        setInstances(
                 instance("a").status(InstanceStatus.DOWN).build(),
                 instance("b").build(),
                 instance("c").status(InstanceStatus.OUT_OF_SERVICE).build());
-        assertThat(shares(balancer, 10)).containsOnly(Map.entry("b", 10));
+        assertThat(countPicks(balancer, 10)).containsOnly(Map.entry("b", 10));
     }
 
     @Test
     void roundRobinIsFair() {
-        have(instance("a").build(), instance("b").build(), instance("c").build());
-        assertThat(shares(balancer(Policy.roundRobin()), 300))
+        setInstances(instance("a").build(), instance("b").build(), instance("c").build());
+        assertThat(countPicks(balancer(Policy.roundRobin()), 300))
                 .containsOnly(Map.entry("a", 100), Map.entry("b", 100), Map.entry("c", 100));
     }
 
     @Test
-    void weightsAreShares() {
-        have(
+    void callsAreProportionalToWeights() {
+        setInstances(
                 instance("none").weight(0).build(),
                 instance("one").weight(10).build(),
                 instance("three").weight(30).build());
-        Map<String, Integer> shares = shares(balancer(Policy.weighted(random::nextDouble)), 40_000);
+        Map<String, Integer> shares = countPicks(balancer(Policy.weighted(random::nextDouble)), 40_000);
         assertThat(shares).containsOnlyKeys("one", "three");
         assertThat(shares.get("three")).isBetween(29_500, 30_500);
     }
 
     @Test
-    void leastRequestsAvoidsTheBusy() {
-        have(instance("a").build(), instance("b").build());
+    void leastRequestsAvoidsBusyInstances() {
+        setInstances(instance("a").build(), instance("b").build());
         LoadBalancer balancer = balancer(Policy.leastRequests(random::nextDouble));
         List<Pick> open = new ArrayList<>();
         Map<String, Integer> inFlight = new HashMap<>();
@@ -100,16 +100,16 @@ class LoadBalancerTest {
         }
         assertThat(inFlight).containsEntry("a", 50).containsEntry("b", 50);
         open.stream().filter(p -> p.instance().instanceId().equals("a")).forEach(Pick::succeeded);
-        assertThat(take(balancer)).isEqualTo("a");
+        assertThat(callOnce(balancer)).isEqualTo("a");
     }
 
     @Test
-    void onlyTheKeysOfAnInstanceThatGoesMove() {
+    void onlyKeysOfRemovedInstanceMove() {
         Instance[] all =
                 IntStream.range(0, 20)
                         .mapToObj(i -> instance("i" + i).weight(i % 2 == 0 ? 100 : 300).build())
                         .toArray(Instance[]::new);
-        have(all);
+        setInstances(all);
         LoadBalancer balancer = balancer(Policy.consistentHash());
         Map<String, String> before = owners(balancer);
         long heavy = before.values().stream().filter(id -> weightOf(all, id) == 300).count();
@@ -144,67 +144,67 @@ class LoadBalancerTest {
     }
 
     @Test
-    void aBrokenConnectionEjectsAtOnceAndOneCallLetsBack() {
-        have(instance("a").build(), instance("b").build());
+    void connectionFailureEjectsImmediatelyAndTrialCallReadmits() {
+        setInstances(instance("a").build(), instance("b").build());
         LoadBalancer balancer = balancer(Policy.roundRobin());
         fail(balancer, "a", Failure.CONNECTION);
-        assertThat(shares(balancer, 20)).containsOnlyKeys("b");
+        assertThat(countPicks(balancer, 20)).containsOnlyKeys("b");
 
-        pass(Duration.ofSeconds(1));
+        advance(Duration.ofSeconds(1));
         Pick trial = balancer.pick().orElseThrow();
         assertThat(trial.instance().instanceId()).isEqualTo("a");
-        assertThat(shares(balancer, 20)).as("one call at a time").containsOnlyKeys("b");
+        assertThat(countPicks(balancer, 20)).as("one call at a time").containsOnlyKeys("b");
         trial.failed(Failure.RESPONSE);
 
-        pass(Duration.ofMillis(1_999));
-        assertThat(shares(balancer, 20)).as("twice as long").containsOnlyKeys("b");
-        pass(Duration.ofMillis(1));
+        advance(Duration.ofMillis(1_999));
+        assertThat(countPicks(balancer, 20)).as("twice as long").containsOnlyKeys("b");
+        advance(Duration.ofMillis(1));
         Pick unknown = balancer.pick().orElseThrow();
         unknown.close();
-        assertThat(take(balancer)).as("a trial without an outcome is tried again").isEqualTo("a");
-        assertThat(shares(balancer, 20)).containsOnlyKeys("a", "b");
+        assertThat(callOnce(balancer)).as("a trial without an outcome is tried again").isEqualTo("a");
+        assertThat(countPicks(balancer, 20)).containsOnlyKeys("a", "b");
     }
 
     @Test
-    void wrongAnswersEjectWhenTheyComeInARow() {
-        have(instance("a").build(), instance("b").build());
+    void consecutiveBadResponsesEject() {
+        setInstances(instance("a").build(), instance("b").build());
         LoadBalancer balancer =
                 balancer(Policy.roundRobin())
                         .ejecting(new Ejection(3, Duration.ofSeconds(1), Duration.ofSeconds(30)));
         fail(balancer, "a", Failure.RESPONSE);
         fail(balancer, "a", Failure.RESPONSE);
-        assertThat(shares(balancer, 10)).as("a success ends the row").containsOnlyKeys("a", "b");
+        assertThat(countPicks(balancer, 10)).as("a success ends the row").containsOnlyKeys("a", "b");
         for (int i = 0; i < 3; i++) {
             fail(balancer, "a", Failure.RESPONSE);
         }
-        assertThat(shares(balancer, 10)).containsOnlyKeys("b");
+        assertThat(countPicks(balancer, 10)).containsOnlyKeys("b");
     }
 
     @Test
-    void whenAllFailAllAreTriedAndAMovedInstanceBeginsAnew() {
-        have(instance("a").build(), instance("b").build());
+    void ejectionIsIgnoredWhenAllFailAndResetWhenInstanceMoves() {
+        setInstances(instance("a").build(), instance("b").build());
         LoadBalancer balancer = balancer(Policy.roundRobin());
         fail(balancer, "a", Failure.CONNECTION);
         fail(balancer, "b", Failure.CONNECTION);
         assertThat(balancer.pick()).isPresent();
-        have(Instance.of("orders", "a", "elsewhere.example", 8080).build(), instance("b").build());
-        assertThat(shares(balancer, 10)).containsOnlyKeys("a");
+        setInstances(Instance.of("orders", "a", "elsewhere.example", 8080).build(), instance("b").build());
+        assertThat(countPicks(balancer, 10)).containsOnlyKeys("a");
     }
 
     @Test
-    void theOwnZoneIsPreferredWhileHalfOfItIsWell() {
-        have(
+    void localZoneIsPreferredWhileHalfOfItIsHealthy() {
+        setInstances(
                 instance("e1").zone("east").build(),
                 instance("e2").zone("east").build(),
                 instance("w").zone("west").build());
         LoadBalancer balancer = balancer(Policy.roundRobin()).zoneFirst("east");
-        assertThat(shares(balancer, 20)).containsOnlyKeys("e1", "e2");
+        assertThat(countPicks(balancer, 20)).containsOnlyKeys("e1", "e2");
         fail(balancer, "e1", Failure.CONNECTION);
-        assertThat(shares(balancer, 20)).containsOnlyKeys("e2");
+        assertThat(countPicks(balancer, 20)).containsOnlyKeys("e2");
         fail(balancer, "e2", Failure.CONNECTION);
-        assertThat(shares(balancer, 20)).containsOnlyKeys("w");
-        have(instance("w").zone("west").build());
-        assertThat(take(balancer)).isEqualTo("w");
+        assertThat(countPicks(balancer, 20)).containsOnlyKeys("w");
+        setInstances(instance("w").zone("west").build());
+        assertThat(callOnce(balancer)).isEqualTo("w");
     }
 
     private static void fail(LoadBalancer balancer, String id, Failure failure) {
@@ -219,7 +219,7 @@ class LoadBalancerTest {
         throw new AssertionError(id + " was not picked");
     }
 
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         nanos.addAndGet(time.toNanos());
     }
 }

@@ -40,7 +40,7 @@ class GuardedCallsTest {
     }
 
     @Test
-    void whatMayBeRepeatedIsAndAChangeHoldsAtOnce() throws Exception {
+    void retryableCallsAreRetriedAndPolicyChangesApplyImmediately() throws Exception {
         assertThat(call("GET", 503)).isEqualTo(503);
         assertThat(attempts).hasValue(1);
         policy.set(CallPolicy.of(RETRIES.formatted(0)));
@@ -54,19 +54,19 @@ class GuardedCallsTest {
     }
 
     @Test
-    void whoeverAsksAgainAndHowLongTheyWaitIsToldOnwards() throws Exception {
+    void attemptNumberAndDeadlineArePropagated() throws Exception {
         policy.set(
                 CallPolicy.of(
                         "{\"retries\":2,\"statuses\":\"5\",\"methods\":\"GET\",\"totalMs\":60000}"));
-        assertThat(told()).hasSize(3).allMatch(one -> left(one) <= 60_000);
-        assertThat(told())
+        assertThat(headersPerAttempt()).hasSize(3).allMatch(one -> timeLeftMs(one) <= 60_000);
+        assertThat(headersPerAttempt())
                 .extracting(one -> one.get(ServedRequest.ATTEMPT))
                 .containsExactly(null, "2", "3");
         try (ServedRequest.Scope scope = served("50000", "2").serve()) {
-            assertThat(told())
+            assertThat(headersPerAttempt())
                     .singleElement()
                     .matches(one -> one.get(ServedRequest.ATTEMPT).equals("2"))
-                    .matches(one -> left(one) <= 50_000);
+                    .matches(one -> timeLeftMs(one) <= 50_000);
         }
         assertThat(ServedRequest.current()).isSameAs(ServedRequest.NONE);
         assertThat(served("soon", "-1")).isSameAs(ServedRequest.NONE);
@@ -85,22 +85,22 @@ class GuardedCallsTest {
         return ServedRequest.of(name -> name.equals(ServedRequest.TIME_LEFT) ? leftMs : attempt);
     }
 
-    private static long left(Map<String, String> headers) {
+    private static long timeLeftMs(Map<String, String> headers) {
         return Long.parseLong(headers.get(ServedRequest.TIME_LEFT));
     }
 
     /// What a service that fails is told with each attempt.
-    private List<Map<String, String>> told() throws IOException {
-        List<Map<String, String>> told = new ArrayList<>();
+    private List<Map<String, String>> headersPerAttempt() throws IOException {
+        List<Map<String, String>> sentHeaders = new ArrayList<>();
         calls.call(
                 "orders",
                 "GET",
                 () -> {
-                    told.add(GuardedCalls.headers());
+                    sentHeaders.add(GuardedCalls.headers());
                     return 503;
                 },
                 Integer::intValue);
-        return told;
+        return sentHeaders;
     }
 
     @Test
@@ -113,7 +113,7 @@ class GuardedCallsTest {
     }
 
     @Test
-    void aServiceThatFailsIsLeftAlone() throws Exception {
+    void circuitBreakerOpensForFailingService() throws Exception {
         policy.set(
                 CallPolicy.of("{\"window\":4,\"least\":4,\"failurePercent\":50,\"openMs\":60000}"));
         for (int i = 0; i < 4; i++) {
@@ -128,7 +128,7 @@ class GuardedCallsTest {
     }
 
     @Test
-    void thereAreSoManyPlaces() throws Exception {
+    void bulkheadLimitsConcurrentCalls() throws Exception {
         policy.set(CallPolicy.of("{\"mostRunning\":1,\"mostWaiting\":0}"));
         CountDownLatch inside = new CountDownLatch(1);
         CountDownLatch end = new CountDownLatch(1);
@@ -157,42 +157,42 @@ class GuardedCallsTest {
     }
 
     @Test
-    void aCallThatHangsIsLeftAndKeepsItsPlaceUntilItEnds() throws Exception {
+    void hungCallIsAbandonedAndKeepsItsPermitUntilItReturns() throws Exception {
         policy.set(CallPolicy.of("{\"answerMs\":1,\"mostRunning\":1}"));
         CountDownLatch end = new CountDownLatch(1);
         CountDownLatch closed = new CountDownLatch(1);
         CountDownLatch begun = new CountDownLatch(1);
         ExecutorService threads = Executors.newCachedThreadPool();
         // What is left before it begins is not made at all.
-        GuardedCalls leaving =
+        GuardedCalls abandoning =
                 new GuardedCalls(
                         service -> policy.get(),
                         task -> {
                             threads.execute(task);
-                            awaitWhateverComes(begun);
+                            awaitUninterruptibly(begun);
                         });
         try {
             assertThatThrownBy(
                             () ->
-                                    leaving.call(
+                                    abandoning.call(
                                             "orders",
                                             "GET",
                                             () -> {
                                                 begun.countDown();
                                                 // As a socket: no interruption ends it.
-                                                awaitWhateverComes(end);
+                                                awaitUninterruptibly(end);
                                                 return (AutoCloseable) closed::countDown;
                                             },
-                                            answer -> 200))
+                                            response -> 200))
                     .isInstanceOf(CallTimeoutException.class)
                     .hasMessage("orders did not answer within 1 ms");
-            assertThatThrownBy(() -> leaving.call("orders", "GET", () -> 200, Integer::intValue))
+            assertThatThrownBy(() -> abandoning.call("orders", "GET", () -> 200, Integer::intValue))
                     .isInstanceOf(CallRefusedException.class);
             end.countDown();
             // Its answer comes too late, and is closed.
             closed.await();
             policy.set(CallPolicy.of("{\"mostRunning\":1,\"mostWaiting\":1,\"waitMs\":60000}"));
-            assertThat(leaving.call("orders", "GET", () -> 200, Integer::intValue)).isEqualTo(200);
+            assertThat(abandoning.call("orders", "GET", () -> 200, Integer::intValue)).isEqualTo(200);
         } finally {
             end.countDown();
             threads.shutdown();
@@ -200,7 +200,7 @@ class GuardedCallsTest {
     }
 
     @Test
-    void aTrialThatNobodyKnowsTheEndOfIsNoTrial() throws Exception {
+    void trialWithUnknownOutcomeAllowsAnotherTrial() throws Exception {
         String breaker = "{\"window\":1,\"least\":1,\"failurePercent\":50,\"openMs\":0}";
         policy.set(CallPolicy.of(breaker));
         call("GET", 500);
@@ -218,16 +218,16 @@ class GuardedCallsTest {
     }
 
     @Test
-    void theFallbackIsGivenForWhatCountsAsFailure() throws Exception {
+    void fallbackIsReturnedOnFailure() throws Exception {
         policy.set(
                 CallPolicy.of(
                         "{\"failures\":\"503\",\"fallbackStatus\":200,\"fallbackBody\":\"c29ycnk=\"}"));
-        assertThat(orElse(0)).isEqualTo("sorry");
-        assertThat(orElse(503)).isEqualTo("sorry");
-        assertThat(orElse(500)).isEqualTo("500");
+        assertThat(callWithFallback(0)).isEqualTo("sorry");
+        assertThat(callWithFallback(503)).isEqualTo("sorry");
+        assertThat(callWithFallback(500)).isEqualTo("500");
     }
 
-    private String orElse(int status) throws IOException {
+    private String callWithFallback(int status) throws IOException {
         return calls.call(
                 "orders",
                 "GET",
@@ -236,7 +236,7 @@ class GuardedCallsTest {
                 CallPolicy.Fallback::body);
     }
 
-    private static void awaitWhateverComes(CountDownLatch latch) {
+    private static void awaitUninterruptibly(CountDownLatch latch) {
         while (latch.getCount() > 0) {
             try {
                 latch.await();

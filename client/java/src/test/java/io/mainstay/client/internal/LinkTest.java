@@ -25,10 +25,10 @@ import java.util.List;
 
 /// The conversation with a node, in virtual time.
 class LinkTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final VirtualLoop loop = new VirtualLoop();
-    private final PlayedNode node = new PlayedNode(loop);
+    private final FakeNodeTransport node = new FakeNodeTransport(loop);
     private final Callbacks callbacks = new Callbacks();
     private Link link;
 
@@ -36,7 +36,7 @@ class LinkTest {
     void connect() {
         link = new Link(ClientOptions.builder().build(), loop, node, callbacks);
         link.start();
-        loop.pass(10);
+        loop.advance(10);
     }
 
     @AfterEach
@@ -46,11 +46,11 @@ class LinkTest {
 
     private Registration register(String id) {
         Registration registration = link.register(Instance.of("orders", id, "h", 80).build());
-        loop.pass(1);
+        loop.advance(1);
         return registration;
     }
 
-    private static Update full(long revision, String... ids) {
+    private static Update fullUpdate(long revision, String... ids) {
         Update.Builder update =
                 Update.newBuilder().setService("ORDERS").setToRevision(revision).setFull(true);
         for (String id : ids) {
@@ -64,8 +64,8 @@ class LinkTest {
     }
 
     @Test
-    void itBeatsOnceAnIntervalAndAsksAfterAThirdOfTheLease() {
-        loop.pass(30_000);
+    void sendsHeartbeatEachIntervalAndPingsAfterThirdOfLease() {
+        loop.advance(30_000);
         assertThat(link.state().phase()).isEqualTo(Phase.CONNECTED);
         assertThat(node.count(FrameCase.BEAT)).isBetween(29L, 30L);
         long questions = node.frames.stream().filter(f -> f.getBeat().getAnswer()).count();
@@ -74,25 +74,25 @@ class LinkTest {
     }
 
     @Test
-    void aNodeThatFallsSilentIsGivenUpWithinTheLeaseAndABeat() {
-        loop.pass(20_000);
-        node.silent = true;
-        loop.pass(3_000);
+    void unresponsiveNodeIsDroppedWithinLeasePlusOneHeartbeat() {
+        loop.advance(20_000);
+        node.unresponsive = true;
+        loop.advance(3_000);
         assertThat(link.state().connected()).isTrue();
-        loop.pass(4_000);
+        loop.advance(4_000);
         assertThat(link.state().connected()).isFalse();
-        node.silent = false;
-        loop.pass(6_000);
+        node.unresponsive = false;
+        loop.advance(6_000);
         assertThat(link.state().connected()).isTrue();
         assertThat(node.first(FrameCase.HELLO).getHello().hasResume()).isTrue();
     }
 
     @Test
-    void triesComeSlowerAndSlowerButNeverRarerThanTheBound() {
-        node.silent = true;
+    void reconnectBackoffGrowsUpToMax() {
+        node.unresponsive = true;
         node.breakConnection();
         for (int i = 0; i < 40; i++) {
-            loop.pass(1_000);
+            loop.advance(1_000);
             node.breakConnection();
         }
         List<Long> at = node.opened;
@@ -103,89 +103,89 @@ class LinkTest {
     }
 
     @Test
-    void aRefusalIsSaidAndTriedRarely() {
-        node.refusal = "Wrong password.";
+    void rejectionIsReportedAndRetriedWithLongBackoff() {
+        node.rejection = "Wrong password.";
         node.breakConnection();
-        loop.pass(600_000);
+        loop.advance(600_000);
         assertThat(link.state().phase()).isEqualTo(Phase.REFUSED);
         assertThat(link.state().problem()).isEqualTo("Wrong password.");
         assertThat(node.opened).hasSizeLessThan(50);
-        node.refusal = null;
-        loop.pass(30_000);
+        node.rejection = null;
+        loop.advance(30_000);
         assertThat(link.state().connected()).isTrue();
     }
 
     @Test
-    void whatTheNodeHasIsNotRegisteredAgainByAResumedSession() {
+    void resumedSessionDoesNotResendAcknowledgedRegistrations() {
         Registration one = register("a");
         assertThat(one.registered()).isTrue();
         assertThat(one.acknowledged()).isCompleted();
         node.breakConnection();
-        loop.pass(1_000);
+        loop.advance(1_000);
         assertThat(node.count(FrameCase.REGISTER)).isZero();
-        node.knowsSessions = false;
+        node.resumesSessions = false;
         node.breakConnection();
-        loop.pass(1_000);
+        loop.advance(1_000);
         assertThat(node.count(FrameCase.REGISTER)).isEqualTo(1);
     }
 
     @Test
-    void aCancelDuringALostConnectionIsSaidLater() {
+    void cancelWhileDisconnectedIsSentAfterReconnect() {
         Registration one = register("a");
         node.breakConnection();
         var cancelled = one.cancel();
-        loop.pass(1_000);
+        loop.advance(1_000);
         assertThat(node.count(FrameCase.CANCEL)).isEqualTo(1);
         assertThat(cancelled).isCompleted();
-        node.knowsSessions = false;
+        node.resumesSessions = false;
         node.breakConnection();
-        loop.pass(1_000);
+        loop.advance(1_000);
         assertThat(node.count(FrameCase.CANCEL) + node.count(FrameCase.REGISTER)).isZero();
     }
 
     @Test
-    void whatFailsForAWhileIsAskedAgainAndWhatIsWrongIsNot() {
+    void transientFailuresAreRetriedAndInvalidRegistrationsAreNot() {
         node.code = Result.Code.UNAVAILABLE;
         Registration later = register("later");
-        loop.pass(5_000);
+        loop.advance(5_000);
         assertThat(node.count(FrameCase.REGISTER)).isBetween(3L, 11L);
         assertThat(later.acknowledged()).isNotDone();
         node.code = Result.Code.DONE;
-        loop.pass(2_000);
+        loop.advance(2_000);
         assertThat(later.acknowledged()).isCompleted();
 
         node.code = Result.Code.INVALID;
         node.frames.clear();
         Registration wrong = register("wrong");
-        loop.pass(60_000);
+        loop.advance(60_000);
         assertThat(wrong.acknowledged()).isCompletedExceptionally();
         assertThat(wrong.registered()).isFalse();
         assertThat(node.count(FrameCase.REGISTER)).isEqualTo(1);
     }
 
     @Test
-    void aProcessThatStoodStillKnowsIt() {
+    void processPauseIsDetected() {
         Subscription orders = link.subscribe("orders", Selector.ALL);
-        loop.pass(1);
-        node.push(full(7, "a"));
+        loop.advance(1);
+        node.push(fullUpdate(7, "a"));
         assertThat(orders.view().live()).isTrue();
-        node.silent = true;
-        loop.standStill(60_000);
-        loop.pass(10);
+        node.unresponsive = true;
+        loop.pauseProcess(60_000);
+        loop.advance(10);
         assertThat(link.state().lastPauseMs()).isBetween(58_000L, 60_100L);
         assertThat(link.state().connected()).as("it may still be there").isTrue();
         assertThat(orders.view().freshness()).isEqualTo(Freshness.STALE);
-        node.silent = false;
-        loop.pass(2_000);
+        node.unresponsive = false;
+        loop.advance(2_000);
         assertThat(orders.view().live()).isTrue();
         assertThat(node.opened).hasSize(1);
     }
 
     @Test
-    void aDeltaThatDoesNotFitStartsAnew() {
+    void mismatchedDeltaTriggersFullResync() {
         Subscription orders = link.subscribe("orders", Selector.ALL);
-        loop.pass(1);
-        node.push(full(7, "a", "b"));
+        loop.advance(1);
+        node.push(fullUpdate(7, "a", "b"));
         node.push(
                 Update.newBuilder()
                         .setService("ORDERS")
@@ -195,31 +195,31 @@ class LinkTest {
                         .build());
         assertThat(orders.view().instances()).hasSize(2);
         assertThat(orders.view().freshness()).isEqualTo(Freshness.STALE);
-        loop.pass(1_000);
+        loop.advance(1_000);
         assertThat(node.first(FrameCase.SUBSCRIBE).getSubscribe().getKnownRevision()).isZero();
-        node.push(full(9, "b"));
+        node.push(fullUpdate(9, "b"));
         assertThat(orders.view().instances()).hasSize(1);
         assertThat(orders.view().live()).isTrue();
     }
 
     @Test
-    void aKnownRevisionIsSaidToItsClusterOnly() {
+    void knownRevisionIsSentOnlyToSameCluster() {
         link.subscribe("orders", Selector.ALL);
-        loop.pass(1);
-        node.push(full(7, "a"));
+        loop.advance(1);
+        node.push(fullUpdate(7, "a"));
         node.breakConnection();
-        loop.pass(1_000);
+        loop.advance(1_000);
         assertThat(node.first(FrameCase.HELLO).getHello().getClusterId()).isEqualTo("c1");
         assertThat(node.first(FrameCase.SUBSCRIBE).getSubscribe().getKnownRevision()).isEqualTo(7);
     }
 
     @Test
-    void whatIsLeftOfAnOldSelectionIsNotBuiltUpon() {
+    void revisionOfOldSelectorIsNotResumed() {
         link.subscribe("orders", Selector.zone("east"));
-        loop.pass(1);
-        node.push(full(7, "a"));
+        loop.advance(1);
+        node.push(fullUpdate(7, "a"));
         Subscription all = link.subscribe("orders", Selector.ALL);
-        loop.pass(1);
+        loop.advance(1);
         node.push(
                 Update.newBuilder()
                         .setService("ORDERS")
@@ -228,65 +228,65 @@ class LinkTest {
                         .addRemoved("a")
                         .build());
         assertThat(link.state().connected()).isTrue();
-        node.push(full(8));
+        node.push(fullUpdate(8));
         node.breakConnection();
-        loop.pass(1_000);
+        loop.advance(1_000);
         assertThat(node.first(FrameCase.SUBSCRIBE).getSubscribe().getKnownRevision()).isZero();
         assertThat(node.first(FrameCase.SUBSCRIBE).getSubscribe().hasSelector()).isFalse();
-        node.push(full(9, "a", "b"));
+        node.push(fullUpdate(9, "a", "b"));
         assertThat(all.view().instances()).hasSize(2);
     }
 
     @Test
-    void moreServicesThanANodeTakesAreNotAskedFor() {
-        for (int i = 0; i < Subscriptions.MAX_SERVICES + 5; i++) {
+    void subscriptionsBeyondNodeLimitAreNotSent() {
+        for (int i = 0; i < SubscriptionTracker.MAX_SERVICES + 5; i++) {
             link.subscribe("service" + i, Selector.ALL);
         }
-        loop.pass(1);
-        assertThat(node.count(FrameCase.SUBSCRIBE)).isEqualTo(Subscriptions.MAX_SERVICES);
+        loop.advance(1);
+        assertThat(node.count(FrameCase.SUBSCRIBE)).isEqualTo(SubscriptionTracker.MAX_SERVICES);
         assertThat(link.state().connected()).isTrue();
     }
 
     @Test
-    void whatWasUnderWayBeforeAPauseConfirmsNothing() {
+    void responsesInFlightBeforePauseDoNotConfirmViews() {
         Subscription orders = link.subscribe("orders", Selector.ALL);
-        loop.pass(1);
-        node.push(full(7, "a"));
-        node.silent = true;
-        loop.standStill(60_000);
-        loop.pass(10);
-        node.push(full(8, "a", "b"));
+        loop.advance(1);
+        node.push(fullUpdate(7, "a"));
+        node.unresponsive = true;
+        loop.pauseProcess(60_000);
+        loop.advance(10);
+        node.push(fullUpdate(8, "a", "b"));
         assertThat(orders.view().instances()).hasSize(2);
         assertThat(orders.view().freshness()).isEqualTo(Freshness.STALE);
-        node.silent = false;
-        loop.pass(2_000);
+        node.unresponsive = false;
+        loop.advance(2_000);
         assertThat(orders.view().live()).isTrue();
     }
 
     @Test
-    void whatWasDrainedStaysOutOfTrafficOnTheNextStream() {
+    void drainedInstanceStaysOutOfServiceAfterReconnect() {
         Registration one = register("a");
         link.drain();
-        loop.pass(1);
-        node.knowsSessions = false;
+        loop.advance(1);
+        node.resumesSessions = false;
         node.breakConnection();
-        loop.pass(1_000);
+        loop.advance(1_000);
         assertThat(node.first(FrameCase.REGISTER).getRegister().getInstance().getStatus())
                 .isEqualTo(io.mainstay.registry.v1.Status.OUT_OF_SERVICE);
         node.frames.clear();
         one.update(one.instance());
-        loop.pass(1);
+        loop.advance(1);
         assertThat(node.first(FrameCase.REGISTER).getRegister().getInstance().getStatus())
                 .isEqualTo(io.mainstay.registry.v1.Status.UP);
     }
 
     @Test
-    void aLimitIsTriedAgainLaterAndAFrameThatNoNodeTakesIsNotSent() {
+    void limitErrorIsRetriedAndOversizedFrameIsNotSent() {
         node.code = Result.Code.LIMIT;
         Registration one = register("a");
         assertThat(one.acknowledged()).isCompletedExceptionally();
         node.code = Result.Code.DONE;
-        loop.pass(31_000);
+        loop.advance(31_000);
         assertThat(one.registered()).isTrue();
 
         node.frames.clear();
@@ -295,24 +295,24 @@ class LinkTest {
                         Instance.of("orders", "huge", "h", 80)
                                 .metadata("text", "x".repeat(600 << 10))
                                 .build());
-        loop.pass(1);
+        loop.advance(1);
         assertThat(huge.acknowledged()).isCompletedExceptionally();
         assertThat(node.count(FrameCase.REGISTER)).isZero();
     }
 
     @Test
-    void aDamagedFileOfAViewIsPassedOver() throws Exception {
-        ViewCache cache = new ViewCache(loop, callbacks, folder, "default");
-        cache.save("orders", Selector.ALL, new ViewCache.Snapshot("c1", 5, full(7, "a")));
-        loop.pass(1_000);
+    void corruptViewCacheFileIsIgnored() throws Exception {
+        ViewCache cache = new ViewCache(loop, callbacks, directory, "default");
+        cache.save("orders", Selector.ALL, new ViewCache.Snapshot("c1", 5, fullUpdate(7, "a")));
+        loop.advance(1_000);
         org.awaitility.Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> cache.load("orders", Selector.ALL).isPresent());
         assertThat(cache.load("orders", Selector.ALL).orElseThrow().update())
-                .isEqualTo(full(7, "a"));
+                .isEqualTo(fullUpdate(7, "a"));
         assertThat(cache.load("other", Selector.ALL)).isEmpty();
         Path file;
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             file = files.findFirst().orElseThrow();
         }
         byte[] whole = Files.readAllBytes(file);

@@ -12,7 +12,7 @@ final class VirtualLoop implements Loop {
                             .thenComparingLong(task -> task.order));
     private final Random random = new Random(1);
     private long nowMs = 1_000_000;
-    private long orders;
+    private long nextSequence;
 
     private record Task(long atMs, long order, Runnable work) {}
 
@@ -23,7 +23,7 @@ final class VirtualLoop implements Loop {
 
     @Override
     public Runnable schedule(long delayMs, Runnable work) {
-        Task task = new Task(nowMs + delayMs, orders++, work);
+        Task task = new Task(nowMs + delayMs, nextSequence++, work);
         tasks.add(task);
         return () -> tasks.remove(task);
     }
@@ -44,7 +44,7 @@ final class VirtualLoop implements Loop {
     }
 
     /// Runs what is due within `ms`.
-    void pass(long ms) {
+    void advance(long ms) {
         long end = nowMs + ms;
         while (!tasks.isEmpty() && tasks.peek().atMs <= end) {
             Task next = tasks.poll();
@@ -55,7 +55,7 @@ final class VirtualLoop implements Loop {
     }
 
     /// The process stands still: time goes on, and nothing runs.
-    void standStill(long ms) {
+    void pauseProcess(long ms) {
         nowMs += ms;
     }
 }

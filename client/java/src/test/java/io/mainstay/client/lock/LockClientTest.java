@@ -26,43 +26,43 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// What a client does when a node has no answer: a lock whose return nobody heard would be its own for as long as it lives.
 class LockClientTest {
 
-    private static final Duration SOON = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CountDownLatch end = new CountDownLatch(1);
-    private final CountDownLatch asked = new CountDownLatch(1);
-    private final AtomicInteger returns = new AtomicInteger();
+    private final CountDownLatch lockRequested = new CountDownLatch(1);
+    private final AtomicInteger releases = new AtomicInteger();
     private HttpServer node;
 
     /// Whether it gives locks; if not, it lets their clients wait.
-    private volatile boolean gives = true;
+    private volatile boolean grantsLocks = true;
 
     /// Returns of locks that it does not understand.
-    private volatile int deafTo;
+    private volatile int releasesToFail;
 
     @BeforeEach
-    void begin() throws IOException {
+    void startNode() throws IOException {
         node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         node.setExecutor(threads);
-        node.createContext("/", this::answer);
+        node.createContext("/", this::handle);
         node.start();
     }
 
     @AfterEach
-    void end() {
+    void stopNode() {
         end.countDown();
         node.stop(0);
         threads.shutdownNow();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             int status = 200;
             if (exchange.getRequestURI().getPath().contains("/locks/")) {
                 if (exchange.getRequestMethod().equals("DELETE")) {
-                    status = returns.incrementAndGet() <= deafTo ? 503 : 200;
-                } else if (!gives) {
-                    asked.countDown();
+                    status = releases.incrementAndGet() <= releasesToFail ? 503 : 200;
+                } else if (!grantsLocks) {
+                    lockRequested.countDown();
                     end.await();
                 }
             }
@@ -82,17 +82,17 @@ class LockClientTest {
     }
 
     @Test
-    void aLockIsGivenBackUntilANodeHearsIt() throws Exception {
-        deafTo = 3;
+    void releaseIsRetriedUntilNodeConfirmsIt() throws Exception {
+        releasesToFail = 3;
         try (LockClient client = client()) {
             client.lock("report").close();
-            await().atMost(SOON).until(() -> returns.get() == deafTo + 1);
+            await().atMost(TIMEOUT).until(() -> releases.get() == releasesToFail + 1);
         }
     }
 
     @Test
-    void whoIsInterruptedGivesBackWhatMayStillCome() throws Exception {
-        gives = false;
+    void interruptedWaiterReleasesLockThatMayStillBeGranted() throws Exception {
+        grantsLocks = false;
         try (LockClient client = client()) {
             Thread waiting =
                     new Thread(
@@ -104,10 +104,10 @@ class LockClientTest {
                                 }
                             });
             waiting.start();
-            asked.await();
+            lockRequested.await();
             waiting.interrupt();
             waiting.join();
-            assertThat(returns).hasValue(1);
+            assertThat(releases).hasValue(1);
         }
     }
 }

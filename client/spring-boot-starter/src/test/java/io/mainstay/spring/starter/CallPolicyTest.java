@@ -61,7 +61,7 @@ class CallPolicyTest {
     private final AtomicInteger calls = new AtomicInteger();
     private HttpServer server;
 
-    private static void answer(HttpExchange exchange, int status, String text) throws IOException {
+    private static void respond(HttpExchange exchange, int status, String text) throws IOException {
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, body.length);
         exchange.getResponseBody().write(body);
@@ -73,16 +73,16 @@ class CallPolicyTest {
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext(
-                "/api/v1/gateway/policies/orders", exchange -> answer(exchange, 200, policy));
+                "/api/v1/gateway/policies/orders", exchange -> respond(exchange, 200, policy));
         // Every third call is answered.
         server.createContext(
                 "/o",
-                exchange -> answer(exchange, calls.incrementAndGet() % 3 == 0 ? 200 : 503, "ok"));
+                exchange -> respond(exchange, calls.incrementAndGet() % 3 == 0 ? 200 : 503, "ok"));
         server.createContext(
                 "/hangs",
                 exchange -> {
                     if (calls.incrementAndGet() % 3 == 0) {
-                        answer(exchange, 200, "ok");
+                        respond(exchange, 200, "ok");
                     }
                 });
         server.start();
@@ -111,7 +111,7 @@ class CallPolicyTest {
     }
 
     @Test
-    void callsByNameFollowThePolicyOfTheNode() {
+    void loadBalancedCallsFollowPolicyFromNode() {
         try (ConfigurableApplicationContext context = application()) {
             RestClient client = context.getBean(RestClient.Builder.class).build();
             WebClient reactive = context.getBean(WebClient.Builder.class).build();
@@ -150,7 +150,7 @@ class CallPolicyTest {
     }
 
     @Test
-    void aCallThatHangsIsLeft() {
+    void hungCallIsAbandoned() {
         policy = RETRIES.formatted(1_000, 200);
         try (ConfigurableApplicationContext context =
                 application("--mainstay.calls.own-threads=true")) {

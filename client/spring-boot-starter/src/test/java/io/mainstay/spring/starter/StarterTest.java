@@ -54,7 +54,7 @@ class StarterTest {
     }
 
     @Test
-    void oneDependencyBringsEverything() {
+    void starterConfiguresAllBeans() {
         try (ConfigurableApplicationContext context = start()) {
             context.getBean(MainstayDiscoveryClient.class);
             context.getBean(MainstayReactiveDiscoveryClient.class);
@@ -72,7 +72,7 @@ class StarterTest {
     }
 
     @Test
-    void springsOwnSuppliersAreUsedWhenAskedFor() {
+    void springSuppliersAreUsedWhenConfigured() {
         try (ConfigurableApplicationContext context =
                 start("--spring.cloud.loadbalancer.configurations=zone-preference")) {
             assertThat(
@@ -108,7 +108,7 @@ class StarterTest {
 
     @Test
     @SuppressWarnings("unchecked")
-    void whatSomebodySaysHoldsUntilItIsTakenBack() {
+    void statusOverrideAppliesUntilCancelled() {
         try (ConfigurableApplicationContext context = start()) {
             ServiceRegistry<MainstayRegistration> registry = context.getBean(ServiceRegistry.class);
             MainstayRegistration registration = context.getBean(MainstayRegistration.class);
@@ -124,7 +124,7 @@ class StarterTest {
     }
 
     @Test
-    void aStoppedRegistrationIsNoneAndCanBeStartedAgain() {
+    void stoppedRegistrationIsRemovedAndCanBeRestarted() {
         try (ConfigurableApplicationContext context = start()) {
             MainstayAutoRegistration registration = context.getBean(MainstayAutoRegistration.class);
             registration.stop();
@@ -135,7 +135,7 @@ class StarterTest {
     }
 
     @Test
-    void theHealthOfTheApplicationIsAskedFor() {
+    void applicationHealthIsChecked() {
         try (ConfigurableApplicationContext context = start()) {
             assertThat(context.getBean(ApplicationHealth.class).look())
                     .isEqualTo(InstanceStatus.UP);
@@ -149,7 +149,7 @@ class StarterTest {
     }
 
     @Test
-    void aHealthGroupMayDecideInstead() {
+    void healthGroupCanReplaceOverallHealth() {
         try (ConfigurableApplicationContext context =
                 start(
                         "--management.health.diskspace.threshold=1000000TB",

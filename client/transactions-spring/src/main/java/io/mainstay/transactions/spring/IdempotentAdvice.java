@@ -23,22 +23,22 @@ import java.util.function.Supplier;
 final class IdempotentAdvice {
 
     /// What the barrier's columns take.
-    private static final int MOST_CHARACTERS = 128;
+    private static final int MAX_CHARACTERS = 128;
 
-    private final Supplier<OnceInDatabase> once;
+    private final Supplier<TransactionalBarrierRunner> barrierRunner;
     private final SpelExpressionParser parser = new SpelExpressionParser();
-    private final ParameterNameDiscoverer names = new DefaultParameterNameDiscoverer();
+    private final ParameterNameDiscoverer parameterNames = new DefaultParameterNameDiscoverer();
     private final Map<Method, Rule> rules = new ConcurrentHashMap<>();
 
     private record Rule(String group, Expression key) {}
 
-    IdempotentAdvice(Supplier<OnceInDatabase> once) {
-        this.once = once;
+    IdempotentAdvice(Supplier<TransactionalBarrierRunner> barrierRunner) {
+        this.barrierRunner = barrierRunner;
     }
 
     private Rule rule(Method method) {
-        Idempotent how = AnnotatedElementUtils.findMergedAnnotation(method, Idempotent.class);
-        if (how == null) {
+        Idempotent annotation = AnnotatedElementUtils.findMergedAnnotation(method, Idempotent.class);
+        if (annotation == null) {
             throw new IllegalStateException(method + " has no @Idempotent");
         }
         Class<?> result = method.getReturnType();
@@ -48,10 +48,10 @@ final class IdempotentAdvice {
                             .formatted(method));
         }
         String group =
-                how.group().isEmpty()
+                annotation.group().isEmpty()
                         ? method.getDeclaringClass().getName() + "." + method.getName()
-                        : how.group();
-        return new Rule(group, parser.parseExpression(how.value()));
+                        : annotation.group();
+        return new Rule(group, parser.parseExpression(annotation.value()));
     }
 
     @Nullable Object call(MethodInvocation call) throws Throwable {
@@ -67,7 +67,7 @@ final class IdempotentAdvice {
                                 target == null ? method : target,
                                 method,
                                 call.getArguments(),
-                                names));
+                                parameterNames));
         if (key == null || key.toString().isEmpty()) {
             throw new IllegalArgumentException(
                     "%s has no key: '%s' is empty"
@@ -76,14 +76,14 @@ final class IdempotentAdvice {
         Barrier barrier =
                 Barrier.of(
                         new Barrier.Call(
-                                "once", fitting(rule.group), fitting(key.toString()), "do"));
-        return once.get().run(barrier, call::proceed).value();
+                                "once", fitToColumn(rule.group), fitToColumn(key.toString()), "do"));
+        return barrierRunner.get().run(barrier, call::proceed).value();
     }
 
-    private static String fitting(String text) {
-        return text.length() <= MOST_CHARACTERS
+    private static String fitToColumn(String text) {
+        return text.length() <= MAX_CHARACTERS
                 ? text
-                : text.substring(0, MOST_CHARACTERS - 32)
+                : text.substring(0, MAX_CHARACTERS - 32)
                         + DigestUtils.md5DigestAsHex(text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -42,12 +42,12 @@ import javax.sql.DataSource;
 @AutoConfiguration
 @ConditionalOnClass({DataSourceUtils.class, PlatformTransactionManager.class})
 @EnableConfigurationProperties(MainstayTransactionsProperties.class)
-@Import(MainstayTransactionsAutoConfiguration.Proxies.class)
+@Import(MainstayTransactionsAutoConfiguration.AutoProxyRegistrar.class)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public class MainstayTransactionsAutoConfiguration {
 
     /// Has our advisors looked at also where nothing else needs proxies.
-    static final class Proxies implements ImportBeanDefinitionRegistrar {
+    static final class AutoProxyRegistrar implements ImportBeanDefinitionRegistrar {
         @Override
         public void registerBeanDefinitions(
                 AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
@@ -66,8 +66,8 @@ public class MainstayTransactionsAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static SagaSteps mainstaySagaSteps(ConfigurableListableBeanFactory beans) {
-        return new SagaSteps(beans);
+    static SagaStepRegistry mainstaySagaSteps(ConfigurableListableBeanFactory beans) {
+        return new SagaStepRegistry(beans);
     }
 
     @Bean
@@ -76,14 +76,14 @@ public class MainstayTransactionsAutoConfiguration {
             ObjectProvider<TransactionClient> client,
             ObjectProvider<DataSource> database,
             ObjectProvider<PlatformTransactionManager> manager,
-            SagaSteps steps,
+            SagaStepRegistry steps,
             Environment environment) {
         return new SagaAdvice(
                 client::getObject,
-                once(database, manager),
+                lazyBarrierRunner(database, manager),
                 steps,
-                new JsonValues(),
-                address(environment) + CompensationDoor.PATH);
+                new SpringJsonCodec(),
+                address(environment) + CompensationHandler.PATH);
     }
 
     private static String address(Environment environment) {
@@ -93,19 +93,19 @@ public class MainstayTransactionsAutoConfiguration {
                 : address;
     }
 
-    private static Supplier<OnceInDatabase> once(
+    private static Supplier<TransactionalBarrierRunner> lazyBarrierRunner(
             ObjectProvider<DataSource> database,
             ObjectProvider<PlatformTransactionManager> manager) {
-        return new Once(database, manager);
+        return new LazyBarrierRunner(database, manager);
     }
 
     /// Made at the first use: an advisor must not have the database made before everything else.
-    private static final class Once implements Supplier<OnceInDatabase> {
+    private static final class LazyBarrierRunner implements Supplier<TransactionalBarrierRunner> {
         private final ObjectProvider<DataSource> database;
         private final ObjectProvider<PlatformTransactionManager> manager;
-        private volatile @Nullable OnceInDatabase made;
+        private volatile @Nullable TransactionalBarrierRunner runner;
 
-        Once(
+        LazyBarrierRunner(
                 ObjectProvider<DataSource> database,
                 ObjectProvider<PlatformTransactionManager> manager) {
             this.database = database;
@@ -113,13 +113,13 @@ public class MainstayTransactionsAutoConfiguration {
         }
 
         @Override
-        public OnceInDatabase get() {
-            OnceInDatabase present = made;
-            if (present == null) {
-                present = new OnceInDatabase(database.getObject(), manager.getObject());
-                made = present;
+        public TransactionalBarrierRunner get() {
+            TransactionalBarrierRunner current = runner;
+            if (current == null) {
+                current = new TransactionalBarrierRunner(database.getObject(), manager.getObject());
+                runner = current;
             }
-            return present;
+            return current;
         }
     }
 
@@ -136,13 +136,13 @@ public class MainstayTransactionsAutoConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static Advisor mainstaySagaAdvisor(SagaAdvice advice) {
-        return advisor(Saga.class, Ordered.HIGHEST_PRECEDENCE + 1_000, advice::saga);
+        return advisor(Saga.class, Ordered.HIGHEST_PRECEDENCE + 1_000, advice::aroundSaga);
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static Advisor mainstayStepAdvisor(SagaAdvice advice) {
-        return advisor(Compensate.class, Ordered.HIGHEST_PRECEDENCE + 1_001, advice::step);
+        return advisor(Compensate.class, Ordered.HIGHEST_PRECEDENCE + 1_001, advice::aroundStep);
     }
 
     @Bean
@@ -150,7 +150,7 @@ public class MainstayTransactionsAutoConfiguration {
     static Advisor mainstayIdempotentAdvisor(
             ObjectProvider<DataSource> database,
             ObjectProvider<PlatformTransactionManager> manager) {
-        IdempotentAdvice advice = new IdempotentAdvice(once(database, manager));
+        IdempotentAdvice advice = new IdempotentAdvice(lazyBarrierRunner(database, manager));
         return advisor(Idempotent.class, Ordered.HIGHEST_PRECEDENCE + 1_002, advice::call);
     }
 
@@ -169,30 +169,30 @@ public class MainstayTransactionsAutoConfiguration {
 
     /// Compares this application with the node's log.
     @Bean(destroyMethod = "close")
-    Reports mainstayReports(
+    DiscrepancyReporter mainstayReports(
             ObjectProvider<TransactionClient> client,
             ObjectProvider<DataSource> database,
             MainstayTransactionsProperties properties,
             Environment environment) {
-        return new Reports(client, database, address(environment), properties.getReportEvery());
+        return new DiscrepancyReporter(client, database, address(environment), properties.getReportEvery());
     }
 
     /// Where the node has steps undone.
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
     @ConditionalOnClass(RouterFunction.class)
-    static class Door {
+    static class CompensationEndpointConfiguration {
 
         @Bean
         RouterFunction<ServerResponse> mainstayCompensations(
-                SagaSteps steps,
+                SagaStepRegistry steps,
                 ConfigurableListableBeanFactory beans,
                 ObjectProvider<DataSource> database,
                 ObjectProvider<PlatformTransactionManager> manager) {
-            CompensationDoor door =
-                    new CompensationDoor(steps, beans, once(database, manager), new JsonValues());
+            CompensationHandler handler =
+                    new CompensationHandler(steps, beans, lazyBarrierRunner(database, manager), new SpringJsonCodec());
             return RouterFunctions.route()
-                    .POST(CompensationDoor.PATH + "{step}", door::undo)
+                    .POST(CompensationHandler.PATH + "{step}", handler::handle)
                     .build();
         }
     }

@@ -29,7 +29,7 @@ public class OutboxTemplate {
 
     private final DataSource database;
     private final @Nullable OutboxRelay relay;
-    private final JsonValues json = new JsonValues();
+    private final SpringJsonCodec json = new SpringJsonCodec();
 
     /// @param relay is told of what was committed; null: another process has it
     OutboxTemplate(DataSource database, @Nullable OutboxRelay relay) {
@@ -63,13 +63,13 @@ public class OutboxTemplate {
         } finally {
             DataSourceUtils.releaseConnection(connection, database);
         }
-        OutboxRelay told = relay;
-        if (told != null) {
+        OutboxRelay currentRelay = relay;
+        if (currentRelay != null) {
             TransactionSynchronizationManager.registerSynchronization(
                     new TransactionSynchronization() {
                         @Override
                         public void afterCommit() {
-                            told.wake();
+                            currentRelay.wake();
                         }
                     });
         }

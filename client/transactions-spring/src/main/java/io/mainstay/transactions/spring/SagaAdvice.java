@@ -20,21 +20,21 @@ import java.util.function.Supplier;
 final class SagaAdvice {
 
     private final Supplier<TransactionClient> client;
-    private final Supplier<OnceInDatabase> once;
-    private final SagaSteps steps;
-    private final JsonValues json;
+    private final Supplier<TransactionalBarrierRunner> barrierRunner;
+    private final SagaStepRegistry steps;
+    private final SpringJsonCodec json;
     private final String address;
     private final ThreadLocal<@Nullable Tcc> current = new ThreadLocal<>();
 
     /// @param address of the application; the names of steps follow it
     SagaAdvice(
             Supplier<TransactionClient> client,
-            Supplier<OnceInDatabase> once,
-            SagaSteps steps,
-            JsonValues json,
+            Supplier<TransactionalBarrierRunner> barrierRunner,
+            SagaStepRegistry steps,
+            SpringJsonCodec json,
             String address) {
         this.client = client;
-        this.once = once;
+        this.barrierRunner = barrierRunner;
         this.steps = steps;
         this.json = json;
         this.address = address;
@@ -47,7 +47,7 @@ final class SagaAdvice {
                 : AopUtils.getMostSpecificMethod(call.getMethod(), target.getClass());
     }
 
-    @Nullable Object saga(MethodInvocation call) throws Throwable {
+    @Nullable Object aroundSaga(MethodInvocation call) throws Throwable {
         if (current.get() != null) {
             return call.proceed();
         }
@@ -64,7 +64,7 @@ final class SagaAdvice {
         try {
             result = call.proceed();
         } catch (Throwable failed) {
-            undo(transaction, failed);
+            abort(transaction, failed);
             throw failed;
         } finally {
             current.remove();
@@ -83,18 +83,18 @@ final class SagaAdvice {
         return result;
     }
 
-    private static void undo(Tcc transaction, Throwable why) {
+    private static void abort(Tcc transaction, Throwable reason) {
         try {
             transaction.close();
         } catch (TransactionException e) {
             // The node does so by itself when the time is over.
-            why.addSuppressed(e);
+            reason.addSuppressed(e);
         }
     }
 
-    @Nullable Object step(MethodInvocation call) throws Throwable {
+    @Nullable Object aroundStep(MethodInvocation call) throws Throwable {
         Tcc transaction = current.get();
-        SagaStep step = transaction == null ? null : steps.of(method(call));
+        SagaStep step = transaction == null ? null : steps.findByAction(method(call));
         if (transaction == null || step == null) {
             return call.proceed();
         }
@@ -107,7 +107,7 @@ final class SagaAdvice {
             throw new SagaException(
                     "step %s was not begun: %s".formatted(step.name(), e.getMessage()), e);
         }
-        OnceInDatabase.Result result = once.get().run(Barrier.of(branch), call::proceed);
+        TransactionalBarrierRunner.Result result = barrierRunner.get().run(Barrier.of(branch), call::proceed);
         if (!result.done()) {
             throw new SagaException(
                     "the saga %s is being undone: step %s comes too late"

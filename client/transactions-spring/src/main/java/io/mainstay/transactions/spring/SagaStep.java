@@ -16,10 +16,10 @@ import java.util.Arrays;
 record SagaStep(String name, String bean, Method action, Method compensation) {
 
     /// @throws IllegalStateException if there is no method that undoes it
-    static SagaStep of(String bean, Class<?> type, Method action, Compensate how) {
+    static SagaStep of(String bean, Class<?> type, Method action, Compensate annotation) {
         Method compensation =
                 Arrays.stream(type.getMethods())
-                        .filter(method -> method.getName().equals(how.value()))
+                        .filter(method -> method.getName().equals(annotation.value()))
                         .filter(
                                 method ->
                                         method.getParameterCount() == 0
@@ -33,31 +33,31 @@ record SagaStep(String name, String bean, Method action, Method compensation) {
                                                 "%s is undone by a public method '%s' with the same parameters or none, and %s has no such"
                                                         .formatted(
                                                                 action,
-                                                                how.value(),
+                                                                annotation.value(),
                                                                 type.getName())));
         return new SagaStep(bean + "." + action.getName(), bean, action, compensation);
     }
 
-    String payload(@Nullable Object[] arguments, JsonValues json) {
+    String payload(@Nullable Object[] arguments, SpringJsonCodec json) {
         Type[] types = action.getGenericParameterTypes();
-        String[] texts = new String[types.length];
+        String[] encoded = new String[types.length];
         for (int i = 0; i < types.length; i++) {
             Object argument = arguments[i];
-            texts[i] = argument == null ? "null" : json.write(argument, types[i]);
+            encoded[i] = argument == null ? "null" : json.write(argument, types[i]);
         }
-        return json.write(texts, String[].class);
+        return json.write(encoded, String[].class);
     }
 
     /// @throws IOException if the payload is not what [#payload] made of such a method
-    void undo(BeanFactory beans, String payload, JsonValues json) throws Throwable {
+    void compensate(BeanFactory beans, String payload, SpringJsonCodec json) throws Throwable {
         Type[] types = compensation.getGenericParameterTypes();
         @Nullable Object[] arguments = new Object[types.length];
-        String[] texts = (String[]) json.read(payload, String[].class);
-        if (texts == null || texts.length < types.length) {
+        String[] encoded = (String[]) json.read(payload, String[].class);
+        if (encoded == null || encoded.length < types.length) {
             throw new IOException(name + " is undone with fewer parameters than it has");
         }
         for (int i = 0; i < types.length; i++) {
-            arguments[i] = texts[i].equals("null") ? null : json.read(texts[i], types[i]);
+            arguments[i] = encoded[i].equals("null") ? null : json.read(encoded[i], types[i]);
         }
         Object target = beans.getBean(bean);
         try {

@@ -28,7 +28,7 @@ import javax.sql.DataSource;
 public final class Barrier {
 
     /// What a compensation undoes, by dtm's words.
-    private static final Map<String, String> UNDONE =
+    private static final Map<String, String> COMPENSATED_OP =
             Map.of("cancel", "try", "compensate", "action", "rollback", "action");
 
     /// dtm's words for the local transaction of a message's sender.
@@ -74,7 +74,7 @@ public final class Barrier {
     /// @param query of its address, still encoded: `gid=…&trans_type=…&branch_id=…&op=…`
     /// @throws IllegalArgumentException if it is none
     public static Barrier of(@Nullable String query) {
-        Map<String, String> fields = QueryText.fields(query);
+        Map<String, String> fields = QueryStringCodec.parse(query);
         return new Barrier(
                 new Call(
                         fields.getOrDefault("trans_type", ""),
@@ -98,7 +98,7 @@ public final class Barrier {
     /// @throws SQLException from the work or the database: everything is rolled back, and the branch should be called again
     public boolean run(DataSource database, Work work) throws SQLException {
         try (Connection connection = database.getConnection()) {
-            boolean before = connection.getAutoCommit();
+            boolean autoCommit = connection.getAutoCommit();
             connection.setAutoCommit(false);
             try {
                 boolean done = run(connection, work);
@@ -108,16 +108,16 @@ public final class Barrier {
                 rollBack(connection, failed);
                 throw failed;
             } finally {
-                connection.setAutoCommit(before);
+                connection.setAutoCommit(autoCommit);
             }
         }
     }
 
-    private static void rollBack(Connection connection, Throwable why) {
+    private static void rollBack(Connection connection, Throwable reason) {
         try {
             connection.rollback();
-        } catch (SQLException broken) {
-            why.addSuppressed(broken);
+        } catch (SQLException e) {
+            reason.addSuppressed(e);
         }
     }
 
@@ -128,10 +128,10 @@ public final class Barrier {
                     "the connection commits each statement by itself; the barrier needs a transaction");
         }
         count++;
-        String undone = UNDONE.get(call.op());
-        boolean never = undone != null && insert(connection, undone, call.op());
+        String compensatedOp = COMPENSATED_OP.get(call.op());
+        boolean emptyCompensation = compensatedOp != null && insert(connection, compensatedOp, call.op());
         boolean first = insert(connection, call.op(), call.op());
-        if (never || !first) {
+        if (emptyCompensation || !first) {
             return false;
         }
         work.run(connection);
@@ -143,7 +143,7 @@ public final class Barrier {
     /// @return whether the message is to be sent
     public boolean wasCommitted(DataSource database) throws SQLException {
         try (Connection connection = database.getConnection()) {
-            boolean before = connection.getAutoCommit();
+            boolean autoCommit = connection.getAutoCommit();
             connection.setAutoCommit(false);
             try {
                 count = 1;
@@ -157,7 +157,7 @@ public final class Barrier {
                 rollBack(connection, failed);
                 throw failed;
             } finally {
-                connection.setAutoCommit(before);
+                connection.setAutoCommit(autoCommit);
             }
         }
     }
@@ -169,26 +169,26 @@ public final class Barrier {
             select.setString(1, call.gid());
             select.setString(2, call.branch());
             select.setString(3, MESSAGE);
-            select.setString(4, number());
+            select.setString(4, barrierId());
             try (ResultSet rows = select.executeQuery()) {
                 return rows.next() ? rows.getString(1) : "";
             }
         }
     }
 
-    private String number() {
+    private String barrierId() {
         return String.format("%02d", count);
     }
 
     /// Whether the row is new.
     private boolean insert(Connection connection, String op, String reason) throws SQLException {
         try (PreparedStatement insert =
-                connection.prepareStatement(BarrierTable.insert(connection))) {
+                connection.prepareStatement(BarrierTable.insertSql(connection))) {
             insert.setString(1, call.type());
             insert.setString(2, call.gid());
             insert.setString(3, call.branch());
             insert.setString(4, op);
-            insert.setString(5, number());
+            insert.setString(5, barrierId());
             insert.setString(6, reason);
             return insert.executeUpdate() > 0;
         } catch (SQLException failed) {
@@ -208,6 +208,6 @@ public final class Barrier {
     ///
     /// @return how many
     public static int forget(DataSource database, Duration olderThan) throws SQLException {
-        return BarrierTable.forget(database, olderThan);
+        return BarrierTable.deleteOlderThan(database, olderThan);
     }
 }

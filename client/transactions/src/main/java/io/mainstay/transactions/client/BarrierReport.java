@@ -20,27 +20,27 @@ import javax.sql.DataSource;
 final class BarrierReport {
 
     /// A report has no more.
-    private static final int MOST_ROWS = 20_000;
+    private static final int MAX_ROWS = 20_000;
 
-    private static final String TEXT = "\"((?:[^\"\\\\]|\\\\.)*)\"";
-    private static final Pattern FOUND =
+    private static final String JSON_STRING = "\"((?:[^\"\\\\]|\\\\.)*)\"";
+    private static final Pattern DISCREPANCY =
             Pattern.compile(
-                    "\\{\"gid\":" + TEXT + ",\"branch\":" + TEXT + ",\"what\":" + TEXT + "\\}");
+                    "\\{\"gid\":" + JSON_STRING + ",\"branch\":" + JSON_STRING + ",\"what\":" + JSON_STRING + "\\}");
 
     private BarrierReport() {}
 
     /// @param last how far back; less if there are too many rows
     /// @return the fields that the node is sent
-    static Map<String, Object> read(DataSource database, String service, Duration last)
+    static Map<String, Object> read(DataSource database, String service, Duration window)
             throws SQLException {
         Instant now = Instant.now();
-        Instant from = now.minus(last);
+        Instant from = now.minus(window);
         List<String> rows = new ArrayList<>();
         try (Connection connection = database.getConnection();
                 PreparedStatement select =
                         connection.prepareStatement(
                                 "select gid, branch_id, op, create_time from barrier where create_time >= ? and op = reason and trans_type in ('saga', 'tcc', 'msg') and op <> 'msg' order by create_time desc")) {
-            select.setMaxRows(MOST_ROWS);
+            select.setMaxRows(MAX_ROWS);
             select.setTimestamp(1, Timestamp.from(from));
             try (ResultSet found = select.executeQuery()) {
                 while (found.next()) {
@@ -50,7 +50,7 @@ final class BarrierReport {
                                     + found.getString(2)
                                     + " "
                                     + found.getString(3));
-                    if (rows.size() == MOST_ROWS) {
+                    if (rows.size() == MAX_ROWS) {
                         from = found.getTimestamp(4).toInstant();
                     }
                 }
@@ -68,18 +68,18 @@ final class BarrierReport {
     }
 
     /// @param answer of the node
-    static List<Discrepancy> found(String answer) {
+    static List<Discrepancy> parseDiscrepancies(String response) {
         List<Discrepancy> all = new ArrayList<>();
-        Matcher found = FOUND.matcher(answer);
+        Matcher found = DISCREPANCY.matcher(response);
         while (found.find()) {
             all.add(
                     new Discrepancy(
-                            plain(found.group(1)), plain(found.group(2)), plain(found.group(3))));
+                            unescape(found.group(1)), unescape(found.group(2)), unescape(found.group(3))));
         }
         return all;
     }
 
-    private static String plain(String quoted) {
+    private static String unescape(String quoted) {
         return quoted.replaceAll("\\\\(.)", "$1");
     }
 }

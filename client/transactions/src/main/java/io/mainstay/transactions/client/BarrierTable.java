@@ -21,7 +21,7 @@ final class BarrierTable {
     /// The statement that adds a row, or finds that it is there.
     ///
     /// PostgreSQL gives a whole transaction up after an error, so it must not come to one; others tell it with an error that costs the statement only.
-    static String insert(Connection connection) throws SQLException {
+    static String insertSql(Connection connection) throws SQLException {
         boolean postgres =
                 connection.getMetaData().getDatabaseProductName().equalsIgnoreCase("PostgreSQL");
         return "insert into " + COLUMNS + (postgres ? " on conflict do nothing" : "");
@@ -57,7 +57,7 @@ final class BarrierTable {
         }
     }
 
-    static int forget(DataSource database, Duration olderThan) throws SQLException {
+    static int deleteOlderThan(DataSource database, Duration olderThan) throws SQLException {
         try (Connection connection = database.getConnection();
                 PreparedStatement delete =
                         connection.prepareStatement("delete from barrier where create_time < ?")) {

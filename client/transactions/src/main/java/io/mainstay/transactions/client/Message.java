@@ -25,12 +25,12 @@ public final class Message {
     private final List<Map<String, String>> steps = new ArrayList<>();
     private final List<String> payloads = new ArrayList<>();
 
-    Message(TransactionClient client, String gid, String check) {
+    Message(TransactionClient client, String gid, String checkBackUrl) {
         this.client = client;
         this.gid = gid;
         fields.put("gid", gid);
         fields.put("trans_type", "msg");
-        fields.put("query_prepared", check);
+        fields.put("query_prepared", checkBackUrl);
         fields.put("steps", steps);
         fields.put("payloads", payloads);
     }
@@ -44,7 +44,7 @@ public final class Message {
 
     /// No call is made earlier.
     public Message delay(Duration delay) {
-        fields.put("custom_data", JsonText.of(Map.of("delay", delay.toSeconds())));
+        fields.put("custom_data", MinimalJsonWriter.of(Map.of("delay", delay.toSeconds())));
         return this;
     }
 
@@ -53,7 +53,7 @@ public final class Message {
     /// @return the gid
     /// @throws SQLException from the work: it is rolled back, and nobody is called
     public String send(DataSource database, Work work) throws TransactionException, SQLException {
-        client.ask("prepare", fields);
+        client.callCoordinator("prepare", fields);
         // Nothing is said if this fails: a commit whose answer was lost may have happened, and the
         // node asks when its time has come.
         if (!Barrier.ofMessage(gid).run(database, work)) {
@@ -61,8 +61,8 @@ public final class Message {
                     "the node asked for the transaction before it was committed");
         }
         try {
-            client.ask("submit", fields);
-        } catch (TransactionException.Undecided lost) {
+            client.callCoordinator("submit", fields);
+        } catch (TransactionException.Undecided e) {
             // It is committed, so the node learns it when it asks.
             return gid;
         }

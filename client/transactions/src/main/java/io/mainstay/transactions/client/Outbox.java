@@ -33,7 +33,7 @@ public final class Outbox {
             insert.setString(1, message.exchange());
             insert.setString(2, message.routingKey());
             insert.setString(3, message.contentType());
-            insert.setString(4, QueryText.of(message.headers()));
+            insert.setString(4, QueryStringCodec.format(message.headers()));
             insert.setBytes(5, message.body());
             insert.executeUpdate();
         }

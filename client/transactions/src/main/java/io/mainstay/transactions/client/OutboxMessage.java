@@ -16,14 +16,14 @@ public record OutboxMessage(
         Map<String, String> headers,
         byte[] body) {
 
-    private static final int MOST_HEADERS = 4_000;
+    private static final int MAX_HEADER_CHARS = 4_000;
 
     public OutboxMessage {
         headers = Map.copyOf(headers);
-        if (QueryText.of(headers).length() > MOST_HEADERS) {
+        if (QueryStringCodec.format(headers).length() > MAX_HEADER_CHARS) {
             throw new IllegalArgumentException(
                     "the headers of a message in the outbox have more than %d characters"
-                            .formatted(MOST_HEADERS));
+                            .formatted(MAX_HEADER_CHARS));
         }
     }
 

@@ -35,13 +35,13 @@ public final class OutboxRelay implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(OutboxRelay.class.getName());
 
     /// Messages that are sent before their confirms are waited for. A queue knows the last 4,096 numbers.
-    private static final int BATCH = 500;
+    private static final int BATCH_SIZE = 500;
 
     /// Messages that nobody takes, before others wait for the pause, too.
-    private static final int MOST_REFUSED = 10_000;
+    private static final int MAX_REJECTED = 10_000;
 
-    private static final long CONFIRM_MS = 30_000;
-    private static final int CLOSE_MS = 3_000;
+    private static final long CONFIRM_TIMEOUT_MS = 30_000;
+    private static final int CLOSE_TIMEOUT_MS = 3_000;
     private static final int PERSISTENT = 2;
 
     /// Where messages go.
@@ -65,7 +65,7 @@ public final class OutboxRelay implements AutoCloseable {
 
                 @Override
                 public void close(Channel channel) {
-                    channel.getConnection().abort(CLOSE_MS);
+                    channel.getConnection().abort(CLOSE_TIMEOUT_MS);
                 }
             };
         }
@@ -73,8 +73,8 @@ public final class OutboxRelay implements AutoCloseable {
 
     private final OutboxTables tables;
     private final Broker broker;
-    private final Duration pause;
-    private final Semaphore wanted = new Semaphore(0);
+    private final Duration pollInterval;
+    private final Semaphore wakeups = new Semaphore(0);
     private final Thread thread;
     private volatile boolean closed;
 
@@ -85,39 +85,39 @@ public final class OutboxRelay implements AutoCloseable {
     /// By message id, why nobody took it.
     private final Map<String, String> returned = new ConcurrentHashMap<>();
 
-    private String told = "";
+    private String lastProblem = "";
 
-    private OutboxRelay(DataSource database, Broker broker, Duration pause) {
+    private OutboxRelay(DataSource database, Broker broker, Duration pollInterval) {
         this.tables = new OutboxTables(database);
         this.broker = broker;
-        this.pause = pause;
+        this.pollInterval = pollInterval;
         this.thread = new Thread(this::run, "mainstay-outbox");
         thread.setDaemon(true);
     }
 
     /// @param pause between two looks, unless [#wake] tells of a message; also after a failure
-    public static OutboxRelay start(DataSource database, Broker broker, Duration pause) {
-        OutboxRelay relay = new OutboxRelay(database, broker, pause);
+    public static OutboxRelay start(DataSource database, Broker broker, Duration pollInterval) {
+        OutboxRelay relay = new OutboxRelay(database, broker, pollInterval);
         relay.thread.start();
         return relay;
     }
 
     /// Something was committed: it need not wait for the next look.
     public void wake() {
-        wanted.release();
+        wakeups.release();
     }
 
     private void run() {
         while (!closed) {
             try {
-                wanted.drainPermits();
+                wakeups.drainPermits();
                 try {
-                    tell(publishAll());
+                    logStatusChange(publishAll());
                 } catch (IOException | TimeoutException | SQLException | RuntimeException failed) {
-                    tell(String.valueOf(failed));
+                    logStatusChange(String.valueOf(failed));
                 }
-                wanted.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (InterruptedException ended) {
+                wakeups.tryAcquire(pollInterval.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (InterruptedException interrupted) {
                 break;
             }
         }
@@ -125,16 +125,16 @@ public final class OutboxRelay implements AutoCloseable {
     }
 
     /// Once for each change.
-    private void tell(String problem) {
-        if (!problem.equals(told) && !closed) {
-            told = problem;
+    private void logStatusChange(String problem) {
+        if (!problem.equals(lastProblem) && !closed) {
+            lastProblem = problem;
             if (problem.isEmpty()) {
                 LOG.log(System.Logger.Level.INFO, "messages of the outbox are sent again");
             } else {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "messages of the outbox wait in their table, and are tried again every {0}: {1}",
-                        pause,
+                        pollInterval,
                         problem);
             }
         }
@@ -145,33 +145,33 @@ public final class OutboxRelay implements AutoCloseable {
             throws IOException, TimeoutException, SQLException, InterruptedException {
         String problem = "";
         // They have their next turn after the pause.
-        Set<Long> refused = new HashSet<>();
-        List<OutboxTables.Row> rows = tables.next(BATCH, refused);
+        Set<Long> rejected = new HashSet<>();
+        List<OutboxTables.Row> rows = tables.nextBatch(BATCH_SIZE, rejected);
         while (!rows.isEmpty() && !closed) {
             returned.clear();
             try {
                 send(rows);
-            } catch (ShutdownSignalException closing) {
-                if (closing.isHardError()) {
-                    throw closing;
+            } catch (ShutdownSignalException shutdown) {
+                if (shutdown.isHardError()) {
+                    throw shutdown;
                 }
                 sendOneByOne(rows);
             }
             List<OutboxTables.Row> sent = new ArrayList<>();
-            List<OutboxTables.Row> waiting = new ArrayList<>();
+            List<OutboxTables.Row> undelivered = new ArrayList<>();
             for (OutboxTables.Row row : rows) {
-                (returned.containsKey(row.messageId()) ? waiting : sent).add(row);
+                (returned.containsKey(row.messageId()) ? undelivered : sent).add(row);
             }
-            tables.sent(sent);
-            tables.returned(waiting);
-            if (!waiting.isEmpty()) {
-                problem = returned.getOrDefault(waiting.get(0).messageId(), "");
-                waiting.forEach(row -> refused.add(row.id()));
+            tables.deleteSent(sent);
+            tables.resetSequence(undelivered);
+            if (!undelivered.isEmpty()) {
+                problem = returned.getOrDefault(undelivered.get(0).messageId(), "");
+                undelivered.forEach(row -> rejected.add(row.id()));
             }
-            if (refused.size() > MOST_REFUSED) {
+            if (rejected.size() > MAX_REJECTED) {
                 break;
             }
-            rows = tables.next(BATCH, refused);
+            rows = tables.nextBatch(BATCH_SIZE, rejected);
         }
         return problem;
     }
@@ -184,7 +184,7 @@ public final class OutboxRelay implements AutoCloseable {
             for (OutboxTables.Row row : rows) {
                 publish(open, row);
             }
-            open.waitForConfirmsOrDie(CONFIRM_MS);
+            open.waitForConfirmsOrDie(CONFIRM_TIMEOUT_MS);
         } catch (IOException | TimeoutException | RuntimeException | InterruptedException e) {
             disconnect();
             throw e;
@@ -197,11 +197,11 @@ public final class OutboxRelay implements AutoCloseable {
         for (OutboxTables.Row row : rows) {
             try {
                 send(List.of(row));
-            } catch (ShutdownSignalException refused) {
-                if (refused.isHardError()) {
-                    throw refused;
+            } catch (ShutdownSignalException rejected) {
+                if (rejected.isHardError()) {
+                    throw rejected;
                 }
-                returned.put(row.messageId(), String.valueOf(refused.getMessage()));
+                returned.put(row.messageId(), String.valueOf(rejected.getMessage()));
             }
         }
     }
@@ -214,11 +214,11 @@ public final class OutboxRelay implements AutoCloseable {
             channel = open;
             open.confirmSelect();
             open.addReturnListener(
-                    back ->
+                    bounced ->
                             returned.put(
-                                    back.getProperties().getMessageId(),
+                                    bounced.getProperties().getMessageId(),
                                     "no queue is bound for what is published to exchange '%s' with routing key '%s'"
-                                            .formatted(back.getExchange(), back.getRoutingKey())));
+                                            .formatted(bounced.getExchange(), bounced.getRoutingKey())));
         }
         return open;
     }
@@ -229,8 +229,8 @@ public final class OutboxRelay implements AutoCloseable {
         if (old != null) {
             try {
                 broker.close(old);
-            } catch (IOException | RuntimeException gone) {
-                LOG.log(System.Logger.Level.DEBUG, "a channel was closed already", gone);
+            } catch (IOException | RuntimeException e) {
+                LOG.log(System.Logger.Level.DEBUG, "a channel was closed already", e);
             }
         }
     }
@@ -239,7 +239,7 @@ public final class OutboxRelay implements AutoCloseable {
         OutboxMessage message = row.message();
         Map<String, Object> headers = new HashMap<>(message.headers());
         headers.put("x-deduplication-publisher", row.publisher());
-        headers.put("x-deduplication-sequence", row.number());
+        headers.put("x-deduplication-sequence", row.sequence());
         BasicProperties.Builder properties =
                 new BasicProperties.Builder()
                         .deliveryMode(PERSISTENT)
@@ -256,7 +256,7 @@ public final class OutboxRelay implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        wanted.release();
+        wakeups.release();
         try {
             thread.join(TimeUnit.SECONDS.toMillis(5));
         } catch (InterruptedException e) {

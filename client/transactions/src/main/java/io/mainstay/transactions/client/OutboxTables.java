@@ -22,14 +22,14 @@ import javax.sql.DataSource;
 final class OutboxTables {
 
     /// Bodies in memory together, unless one alone is larger.
-    private static final long MOST_BYTES = 8 << 20;
+    private static final long MAX_BYTES = 8 << 20;
 
-    private static final int FETCHED = 20;
+    private static final int FETCH_SIZE = 20;
 
     private final DataSource database;
 
     /// @param messageId the same whenever it is sent
-    record Row(long id, long number, String messageId, String publisher, OutboxMessage message) {}
+    record Row(long id, long sequence, String messageId, String publisher, OutboxMessage message) {}
 
     OutboxTables(DataSource database) {
         this.database = database;
@@ -66,11 +66,11 @@ final class OutboxTables {
                 connection.commit();
             }
         }
-        new OutboxTables(database).name();
+        new OutboxTables(database).initPublisherName();
     }
 
     /// Gives the publisher a name that no other database has.
-    private void name() throws SQLException {
+    private void initPublisherName() throws SQLException {
         try (Connection connection = database.getConnection();
                 Statement insert = connection.createStatement()) {
             insert.executeUpdate(
@@ -91,27 +91,27 @@ final class OutboxTables {
     ///
     /// @param without ids of messages that are left as they are
     /// @return the first of those that have one, in order; also from an earlier call, if they were not [#sent]
-    List<Row> next(int most, Set<Long> without) throws SQLException {
+    List<Row> nextBatch(int max, Set<Long> excludedIds) throws SQLException {
         try (Connection connection = database.getConnection()) {
-            boolean before = connection.getAutoCommit();
+            boolean autoCommit = connection.getAutoCommit();
             connection.setAutoCommit(false);
             try {
-                List<Row> rows = next(connection, most, without);
+                List<Row> rows = nextBatch(connection, max, excludedIds);
                 connection.commit();
                 return rows;
             } catch (SQLException | RuntimeException | Error failed) {
                 connection.rollback();
                 throw failed;
             } finally {
-                connection.setAutoCommit(before);
+                connection.setAutoCommit(autoCommit);
             }
         }
     }
 
-    private static List<Row> next(Connection connection, int most, Set<Long> without)
+    private static List<Row> nextBatch(Connection connection, int max, Set<Long> excludedIds)
             throws SQLException {
         String publisher;
-        long last;
+        long lastSequence;
         // Other instances of the service wait here.
         try (PreparedStatement lock =
                         connection.prepareStatement(
@@ -121,28 +121,28 @@ final class OutboxTables {
                 throw new SQLException("the table outbox_publisher has lost its row");
             }
             publisher = found.getString(1);
-            last = found.getLong(2);
+            lastSequence = found.getLong(2);
         }
-        List<Long> fresh = new ArrayList<>();
+        List<Long> unsequencedIds = new ArrayList<>();
         try (PreparedStatement query =
                 connection.prepareStatement(
                         "select id from outbox_message where number is null order by id limit ?")) {
-            query.setInt(1, most + without.size());
+            query.setInt(1, max + excludedIds.size());
             try (ResultSet found = query.executeQuery()) {
                 while (found.next()) {
                     long id = found.getLong(1);
-                    if (!without.contains(id)) {
-                        fresh.add(id);
+                    if (!excludedIds.contains(id)) {
+                        unsequencedIds.add(id);
                     }
                 }
             }
         }
-        if (!fresh.isEmpty()) {
+        if (!unsequencedIds.isEmpty()) {
             try (PreparedStatement update =
                     connection.prepareStatement(
                             "update outbox_message set number = ? where id = ?")) {
-                for (long id : fresh) {
-                    update.setLong(1, ++last);
+                for (long id : unsequencedIds) {
+                    update.setLong(1, ++lastSequence);
                     update.setLong(2, id);
                     update.addBatch();
                 }
@@ -151,28 +151,28 @@ final class OutboxTables {
             try (PreparedStatement update =
                     connection.prepareStatement(
                             "update outbox_publisher set last_number = ? where id = 1")) {
-                update.setLong(1, last);
+                update.setLong(1, lastSequence);
                 update.executeUpdate();
             }
         }
-        return numbered(connection, publisher, most);
+        return readSequenced(connection, publisher, max);
     }
 
-    private static List<Row> numbered(Connection connection, String publisher, int most)
+    private static List<Row> readSequenced(Connection connection, String publisher, int max)
             throws SQLException {
         List<Row> rows = new ArrayList<>();
         try (PreparedStatement query =
                 connection.prepareStatement(
                         "select id, number, exchange_name, routing_key, content_type, headers, body from outbox_message where number is not null order by number limit ?")) {
-            query.setInt(1, most);
-            query.setFetchSize(FETCHED);
+            query.setInt(1, max);
+            query.setFetchSize(FETCH_SIZE);
             try (ResultSet found = query.executeQuery()) {
-                for (long bytes = 0; bytes < MOST_BYTES && found.next(); ) {
+                for (long bytes = 0; bytes < MAX_BYTES && found.next(); ) {
                     long id = found.getLong(1);
                     byte[] body = found.getBytes(7);
                     bytes += body.length;
                     Map<String, String> headers =
-                            new HashMap<>(QueryText.fields(found.getString(6)));
+                            new HashMap<>(QueryStringCodec.parse(found.getString(6)));
                     rows.add(
                             new Row(
                                     id,
@@ -192,26 +192,26 @@ final class OutboxTables {
     }
 
     /// They are where they belong.
-    void sent(List<Row> rows) throws SQLException {
-        change("delete from outbox_message where id = ?", rows);
+    void deleteSent(List<Row> rows) throws SQLException {
+        updateEach("delete from outbox_message where id = ?", rows);
     }
 
     /// Nobody took them. They come again, with a new number: the old one may be too far behind by then.
-    void returned(List<Row> rows) throws SQLException {
-        change("update outbox_message set number = null where id = ?", rows);
+    void resetSequence(List<Row> rows) throws SQLException {
+        updateEach("update outbox_message set number = null where id = ?", rows);
     }
 
-    private void change(String sql, List<Row> rows) throws SQLException {
+    private void updateEach(String sql, List<Row> rows) throws SQLException {
         if (rows.isEmpty()) {
             return;
         }
         try (Connection connection = database.getConnection();
-                PreparedStatement change = connection.prepareStatement(sql)) {
+                PreparedStatement statement = connection.prepareStatement(sql)) {
             for (Row row : rows) {
-                change.setLong(1, row.id);
-                change.addBatch();
+                statement.setLong(1, row.id);
+                statement.addBatch();
             }
-            change.executeBatch();
+            statement.executeBatch();
             if (!connection.getAutoCommit()) {
                 connection.commit();
             }

@@ -14,7 +14,7 @@ public final class Saga {
     private final Map<String, Object> custom = new LinkedHashMap<>();
     private final List<Map<String, String>> steps = new ArrayList<>();
     private final List<String> payloads = new ArrayList<>();
-    private final Map<String, List<Integer>> orders = new LinkedHashMap<>();
+    private final Map<String, List<Integer>> dependencies = new LinkedHashMap<>();
     private final String gid;
 
     Saga(TransactionClient client, String gid) {
@@ -42,8 +42,8 @@ public final class Saga {
     ///
     /// @param step from 0, as `others`
     public Saga after(int step, Integer... others) {
-        orders.put(Integer.toString(step), List.of(others));
-        custom.put("orders", orders);
+        dependencies.put(Integer.toString(step), List.of(others));
+        custom.put("orders", dependencies);
         return this;
     }
 
@@ -59,8 +59,8 @@ public final class Saga {
     public String submit() throws TransactionException {
         fields.put("steps", steps);
         fields.put("payloads", payloads);
-        fields.put("custom_data", JsonText.of(custom));
-        client.ask("submit", fields);
+        fields.put("custom_data", MinimalJsonWriter.of(custom));
+        client.callCoordinator("submit", fields);
         return gid;
     }
 

@@ -35,7 +35,7 @@ public final class Tcc implements AutoCloseable {
         if (!timeout.isZero()) {
             fields.put("timeout_to_fail", Math.max(1, timeout.toSeconds()));
         }
-        client.ask("prepare", fields);
+        client.callCoordinator("prepare", fields);
         return new Tcc(client, gid);
     }
 
@@ -50,7 +50,7 @@ public final class Tcc implements AutoCloseable {
     /// @throws TransactionException if it could not, or nobody knows: leave the block, and everything is cancelled
     public String reserve(String attempt, String confirm, String cancel, String payload)
             throws TransactionException {
-        return client.call(attempt, register(confirm, cancel, payload), payload);
+        return client.callBranch(attempt, register(confirm, cancel, payload), payload);
     }
 
     /// Makes a branch known whose work is done in this process: do it behind [Barrier#of(Barrier.Call)].
@@ -61,7 +61,7 @@ public final class Tcc implements AutoCloseable {
     public Barrier.Call register(String confirm, String cancel, String payload)
             throws TransactionException {
         String branch = String.format("%02d", ++branches);
-        client.ask(
+        client.callCoordinator(
                 "registerBranch",
                 Map.of(
                         "gid", gid,
@@ -77,7 +77,7 @@ public final class Tcc implements AutoCloseable {
     public void confirm() throws TransactionException {
         // Even if the answer is lost: the node has decided, or it cancels by itself.
         decided = true;
-        client.ask("submit", Map.of("gid", gid, "trans_type", TYPE));
+        client.callCoordinator("submit", Map.of("gid", gid, "trans_type", TYPE));
     }
 
     /// Cancels what was not confirmed. If the node does not hear of it, it does so when its time is over.
@@ -85,7 +85,7 @@ public final class Tcc implements AutoCloseable {
     public void close() throws TransactionException {
         if (!decided) {
             decided = true;
-            client.ask("abort", Map.of("gid", gid, "trans_type", TYPE));
+            client.callCoordinator("abort", Map.of("gid", gid, "trans_type", TYPE));
         }
     }
 }

@@ -31,12 +31,12 @@ import javax.sql.DataSource;
 /// Thread-safe; its calls wait for their answers.
 public final class TransactionClient {
 
-    private static final Duration CONNECT = Duration.ofSeconds(3);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
     /// A node answers who waits for the end of a transaction within 35 s.
-    private static final Duration ANSWER = Duration.ofSeconds(45);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(45);
 
-    private static final int TRIES = 3;
+    private static final int MAX_ATTEMPTS = 3;
     private static final int OK = 200;
     private static final int FAILURE = 409;
     private static final int ONGOING = 425;
@@ -45,7 +45,7 @@ public final class TransactionClient {
     private final HttpClient http =
             HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(CONNECT)
+                    .connectTimeout(CONNECT_TIMEOUT)
                     .build();
     private final URI base;
     private final String authorization;
@@ -103,9 +103,9 @@ public final class TransactionClient {
     /// @param service as addresses of its branches begin: `lb://stock`
     /// @param last how far back
     /// @return where they do not agree
-    public List<Discrepancy> report(DataSource database, String service, Duration last)
+    public List<Discrepancy> report(DataSource database, String service, Duration window)
             throws TransactionException, SQLException {
-        return BarrierReport.found(ask("report", BarrierReport.read(database, service, last)));
+        return BarrierReport.parseDiscrepancies(callCoordinator("report", BarrierReport.read(database, service, window)));
     }
 
     private static String newGid() {
@@ -117,42 +117,42 @@ public final class TransactionClient {
     /// @return its answer
     /// @throws TransactionException.Failed if it said no
     /// @throws TransactionException.Undecided if it said nothing, or that the transaction goes on
-    String ask(String call, Map<String, Object> fields) throws TransactionException {
+    String callCoordinator(String call, Map<String, Object> fields) throws TransactionException {
         HttpRequest request =
                 request(base.resolve(call))
-                        .POST(BodyPublishers.ofString(JsonText.of(fields)))
+                        .POST(BodyPublishers.ofString(MinimalJsonWriter.of(fields)))
                         .build();
-        @Nullable IOException lost = null;
-        for (int i = 0; i < TRIES; i++) {
+        @Nullable IOException lastFailure = null;
+        for (int i = 0; i < MAX_ATTEMPTS; i++) {
             try {
                 HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
-                if (response.statusCode() != UNAVAILABLE || i == TRIES - 1) {
-                    judge(call, response);
+                if (response.statusCode() != UNAVAILABLE || i == MAX_ATTEMPTS - 1) {
+                    checkStatus(call, response);
                     return response.body();
                 }
             } catch (IOException e) {
-                lost = e;
+                lastFailure = e;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new TransactionException.Undecided("interrupted while waiting", e);
             }
         }
-        String told = base + " gave no answer to " + call;
-        throw lost == null
-                ? new TransactionException.Undecided(told)
-                : new TransactionException.Undecided(told, lost);
+        String message = base + " gave no answer to " + call;
+        throw lastFailure == null
+                ? new TransactionException.Undecided(message)
+                : new TransactionException.Undecided(message, lastFailure);
     }
 
-    private static void judge(String call, HttpResponse<String> response)
+    private static void checkStatus(String call, HttpResponse<String> response)
             throws TransactionException {
-        String told = "%s answered %d: %s".formatted(call, response.statusCode(), response.body());
+        String message = "%s answered %d: %s".formatted(call, response.statusCode(), response.body());
         switch (response.statusCode()) {
             case OK -> {
                 // As it should be.
             }
-            case FAILURE -> throw new TransactionException.Failed(told);
-            case ONGOING, UNAVAILABLE -> throw new TransactionException.Undecided(told);
-            default -> throw new TransactionException(told);
+            case FAILURE -> throw new TransactionException.Failed(message);
+            case ONGOING, UNAVAILABLE -> throw new TransactionException.Undecided(message);
+            default -> throw new TransactionException(message);
         }
     }
 
@@ -160,10 +160,10 @@ public final class TransactionClient {
     ///
     /// @return what it answered
     /// @throws TransactionException if the answer is no success
-    String call(String address, Barrier.Call call, String payload) throws TransactionException {
+    String callBranch(String address, Barrier.Call call, String payload) throws TransactionException {
         HttpRequest request =
-                HttpRequest.newBuilder(URI.create(QueryText.with(address, call)))
-                        .timeout(ANSWER)
+                HttpRequest.newBuilder(URI.create(QueryStringCodec.appendBranchCall(address, call)))
+                        .timeout(RESPONSE_TIMEOUT)
                         .header("Content-Type", "application/json")
                         .POST(BodyPublishers.ofString(payload))
                         .build();
@@ -186,7 +186,7 @@ public final class TransactionClient {
     private HttpRequest.Builder request(URI uri) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri)
-                        .timeout(ANSWER)
+                        .timeout(RESPONSE_TIMEOUT)
                         .header("Content-Type", "application/json");
         return authorization.isEmpty() ? request : request.header("Authorization", authorization);
     }

@@ -2,10 +2,10 @@ package io.mainstay.transactions.client;
 
 import org.junit.jupiter.api.BeforeAll;
 
-class H2BarrierTest extends BarrierRules {
+class H2BarrierTest extends BarrierContract {
 
     @BeforeAll
     static void start() throws Exception {
-        begin(TestDatabase.Kind.H2);
+        startDatabase(TestDatabase.Kind.H2);
     }
 }

@@ -2,10 +2,10 @@ package io.mainstay.transactions.client;
 
 import org.junit.jupiter.api.BeforeAll;
 
-class MariadbBarrierTest extends BarrierRules {
+class MariadbBarrierTest extends BarrierContract {
 
     @BeforeAll
     static void start() throws Exception {
-        begin(TestDatabase.Kind.MARIADB);
+        startDatabase(TestDatabase.Kind.MARIADB);
     }
 }

@@ -20,7 +20,7 @@ import javax.sql.DataSource;
 /// What an outbox keeps in each of the databases.
 class OutboxTablesTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static void add(DataSource database, String text, boolean committed)
             throws SQLException {
@@ -35,46 +35,46 @@ class OutboxTablesTest {
         }
     }
 
-    private static List<Long> numbers(List<OutboxTables.Row> rows) {
-        return rows.stream().map(OutboxTables.Row::number).toList();
+    private static List<Long> sequences(List<OutboxTables.Row> rows) {
+        return rows.stream().map(OutboxTables.Row::sequence).toList();
     }
 
     @ParameterizedTest
     @EnumSource
-    void numbersFollowTheOrderOfSendingAndStay(TestDatabase.Kind kind) throws Exception {
-        try (TestDatabase started = TestDatabase.start(kind, folder)) {
+    void sequenceNumbersFollowPublishOrderAndAreStable(TestDatabase.Kind kind) throws Exception {
+        try (TestDatabase started = TestDatabase.start(kind, directory)) {
             DataSource database = started.source();
             Outbox.createTables(database);
             OutboxTables tables = new OutboxTables(database);
             add(database, "one", true);
             add(database, "never", false);
             add(database, "two", true);
-            List<OutboxTables.Row> first = tables.next(10, Set.of());
+            List<OutboxTables.Row> first = tables.nextBatch(10, Set.of());
             assertThat(first)
                     .extracting(row -> new String(row.message().body(), StandardCharsets.UTF_8))
                     .containsExactly("one", "two");
-            assertThat(numbers(first)).containsExactly(1L, 2L);
+            assertThat(sequences(first)).containsExactly(1L, 2L);
 
             // The service is started again before anything is confirmed.
             Outbox.createTables(database);
             add(database, "three", true);
-            List<OutboxTables.Row> again = new OutboxTables(database).next(10, Set.of());
-            assertThat(numbers(again)).containsExactly(1L, 2L, 3L);
+            List<OutboxTables.Row> again = new OutboxTables(database).nextBatch(10, Set.of());
+            assertThat(sequences(again)).containsExactly(1L, 2L, 3L);
             assertThat(again.get(0).publisher()).isEqualTo(first.get(0).publisher());
             assertThat(again.get(0).messageId()).isEqualTo(first.get(0).messageId());
 
-            tables.sent(again.subList(0, 1));
-            tables.returned(again.subList(1, 2));
-            List<OutboxTables.Row> rest = tables.next(10, Set.of());
-            assertThat(numbers(rest)).containsExactly(3L, 4L);
+            tables.deleteSent(again.subList(0, 1));
+            tables.resetSequence(again.subList(1, 2));
+            List<OutboxTables.Row> rest = tables.nextBatch(10, Set.of());
+            assertThat(sequences(rest)).containsExactly(3L, 4L);
             assertThat(rest.get(1).messageId()).isEqualTo(again.get(1).messageId());
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void everyByteAndHeaderStays(TestDatabase.Kind kind) throws Exception {
-        try (TestDatabase started = TestDatabase.start(kind, folder)) {
+    void bodyAndHeadersArePreserved(TestDatabase.Kind kind) throws Exception {
+        try (TestDatabase started = TestDatabase.start(kind, directory)) {
             DataSource database = started.source();
             Outbox.createTables(database);
             byte[] body = new byte[100_000];
@@ -90,7 +90,7 @@ class OutboxTablesTest {
                 Outbox.add(connection, new OutboxMessage("", "queue", "", headers, body));
                 connection.commit();
             }
-            OutboxMessage read = new OutboxTables(database).next(1, Set.of()).get(0).message();
+            OutboxMessage read = new OutboxTables(database).nextBatch(1, Set.of()).get(0).message();
             assertThat(read.body()).isEqualTo(body);
             assertThat(read.headers()).isEqualTo(headers);
         }

@@ -2,10 +2,10 @@ package io.mainstay.transactions.client;
 
 import org.junit.jupiter.api.BeforeAll;
 
-class PostgresqlBarrierTest extends BarrierRules {
+class PostgresqlBarrierTest extends BarrierContract {
 
     @BeforeAll
     static void start() throws Exception {
-        begin(TestDatabase.Kind.POSTGRESQL);
+        startDatabase(TestDatabase.Kind.POSTGRESQL);
     }
 }

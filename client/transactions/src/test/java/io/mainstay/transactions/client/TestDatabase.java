@@ -25,7 +25,7 @@ import javax.sql.DataSource;
 /// A database of its own for a test: H2 in this process, or a server of the machine's packages with a folder and a port of its own.
 final class TestDatabase implements AutoCloseable {
 
-    private static final Duration START = Duration.ofMinutes(1);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
     /// Their servers refuse to run as root.
     private static final String USER = "nobody";
@@ -49,11 +49,11 @@ final class TestDatabase implements AutoCloseable {
     }
 
     /// Skips the test where there is no such server, but not in CI.
-    static TestDatabase start(Kind kind, Path folder) throws Exception {
+    static TestDatabase start(Kind kind, Path directory) throws Exception {
         return switch (kind) {
-            case H2 -> h2(folder.getFileName().toString());
-            case POSTGRESQL -> postgresql(folder);
-            case MARIADB -> mariadb(folder);
+            case H2 -> h2(directory.getFileName().toString());
+            case POSTGRESQL -> postgresql(directory);
+            case MARIADB -> mariadb(directory);
         };
     }
 
@@ -63,15 +63,15 @@ final class TestDatabase implements AutoCloseable {
         return new TestDatabase(source, null);
     }
 
-    private static TestDatabase postgresql(Path folder) throws Exception {
-        String initdb = program("initdb", "/usr/lib/postgresql/15/bin");
-        String postgres = program("postgres", "/usr/lib/postgresql/15/bin");
-        String data = open(folder).resolve("data").toString();
-        run(folder, initdb, "-D", data, "-U", "test", "-A", "trust", "-E", "UTF8", "--no-sync");
+    private static TestDatabase postgresql(Path directory) throws Exception {
+        String initdb = findProgram("initdb", "/usr/lib/postgresql/15/bin");
+        String postgres = findProgram("postgres", "/usr/lib/postgresql/15/bin");
+        String data = open(directory).resolve("data").toString();
+        run(directory, initdb, "-D", data, "-U", "test", "-A", "trust", "-E", "UTF8", "--no-sync");
         int port = freePort();
         Process server =
                 launch(
-                        folder,
+                        directory,
                         postgres,
                         "-D",
                         data,
@@ -80,32 +80,32 @@ final class TestDatabase implements AutoCloseable {
                         "-h",
                         "127.0.0.1",
                         "-k",
-                        folder.toString(),
+                        directory.toString(),
                         "-F");
         PGSimpleDataSource source = new PGSimpleDataSource();
         source.setServerNames(new String[] {"127.0.0.1"});
         source.setPortNumbers(new int[] {port});
         source.setDatabaseName("postgres");
         source.setUser("test");
-        return answering(source, server, folder);
+        return awaitReady(source, server, directory);
     }
 
-    private static TestDatabase mariadb(Path folder) throws Exception {
-        String mariadbd = program("mariadbd", "/usr/sbin");
-        Path data = open(folder).resolve("data");
+    private static TestDatabase mariadb(Path directory) throws Exception {
+        String mariadbd = findProgram("mariadbd", "/usr/sbin");
+        Path data = open(directory).resolve("data");
         // It needs no tables of its own where everybody may do everything.
-        run(folder, "mkdir", data.toString());
+        run(directory, "mkdir", data.toString());
         int port = freePort();
         Process server =
                 launch(
-                        folder,
+                        directory,
                         mariadbd,
                         "--no-defaults",
                         "--datadir=" + data,
                         "--port=" + port,
                         "--bind-address=127.0.0.1",
-                        "--socket=" + folder.resolve("s"),
-                        "--pid-file=" + folder.resolve("pid"),
+                        "--socket=" + directory.resolve("s"),
+                        "--pid-file=" + directory.resolve("pid"),
                         "--skip-grant-tables",
                         "--innodb-flush-log-at-trx-commit=0");
         MariaDbDataSource source =
@@ -113,15 +113,15 @@ final class TestDatabase implements AutoCloseable {
                         "jdbc:mariadb://127.0.0.1:"
                                 + port
                                 + "/test?user=root&createDatabaseIfNotExist=true");
-        return answering(source, server, folder);
+        return awaitReady(source, server, directory);
     }
 
-    private static String program(String name, String usually) {
-        List<String> folders =
+    private static String findProgram(String name, String defaultLocation) {
+        List<String> directories =
                 new ArrayList<>(Arrays.asList(System.getenv("PATH").split(File.pathSeparator)));
-        folders.add(usually);
-        for (String folder : folders) {
-            Path program = Path.of(folder, name);
+        directories.add(defaultLocation);
+        for (String directory : directories) {
+            Path program = Path.of(directory, name);
             if (Files.isExecutable(program)) {
                 return program.toString();
             }
@@ -130,8 +130,8 @@ final class TestDatabase implements AutoCloseable {
         throw new IllegalStateException("there is no " + name + " on this machine");
     }
 
-    private static Path open(Path folder) throws IOException {
-        return Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
+    private static Path open(Path directory) throws IOException {
+        return Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
     }
 
     private static int freePort() throws IOException {
@@ -140,29 +140,29 @@ final class TestDatabase implements AutoCloseable {
         }
     }
 
-    private static Process launch(Path folder, String... command) throws IOException {
+    private static Process launch(Path directory, String... command) throws IOException {
         List<String> all = new ArrayList<>();
         if (System.getProperty("user.name").equals("root")) {
             all.addAll(List.of("setpriv", "--reuid", USER, "--regid", "nogroup", "--clear-groups"));
         }
         all.addAll(List.of(command));
         return new ProcessBuilder(all)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()))
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
                 .start();
     }
 
-    private static void run(Path folder, String... command) throws Exception {
-        Process process = launch(folder, command);
-        if (!process.waitFor(START.toSeconds(), TimeUnit.SECONDS) || process.exitValue() != 0) {
-            throw new IllegalStateException(Files.readString(folder.resolve("log")));
+    private static void run(Path directory, String... command) throws Exception {
+        Process process = launch(directory, command);
+        if (!process.waitFor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS) || process.exitValue() != 0) {
+            throw new IllegalStateException(Files.readString(directory.resolve("log")));
         }
     }
 
-    private static TestDatabase answering(DataSource source, Process server, Path folder)
+    private static TestDatabase awaitReady(DataSource source, Process server, Path directory)
             throws Exception {
-        long end = System.nanoTime() + START.toNanos();
+        long end = System.nanoTime() + START_TIMEOUT.toNanos();
         while (true) {
             try (Connection connection = source.getConnection()) {
                 return new TestDatabase(source, server);
@@ -170,7 +170,7 @@ final class TestDatabase implements AutoCloseable {
                 if (!server.isAlive() || System.nanoTime() > end) {
                     server.destroyForcibly();
                     throw new IllegalStateException(
-                            Files.readString(folder.resolve("log")), notYet);
+                            Files.readString(directory.resolve("log")), notYet);
                 }
                 server.waitFor(50, TimeUnit.MILLISECONDS);
             }

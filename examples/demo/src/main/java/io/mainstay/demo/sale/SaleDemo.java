@@ -1,7 +1,7 @@
 package io.mainstay.demo.sale;
 
-import io.mainstay.demo.Folders;
-import io.mainstay.demo.Progress;
+import io.mainstay.demo.DirectoryCleaner;
+import io.mainstay.demo.ProgressPrinter;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
@@ -47,10 +47,10 @@ public final class SaleDemo implements Callable<Integer> {
 
     private static final int STEPS = 7;
     private static final String PRODUCT = "lamp";
-    private static final Duration SETTLED = Duration.ofMinutes(3);
+    private static final Duration STEP_TIMEOUT = Duration.ofMinutes(3);
     private static final long PAY_WITHIN_MS = 40_000;
-    private static final long HEAD_START_MS = 3_000;
-    private static final long KEPT_START_MS = 20_000;
+    private static final long OPENING_DELAY_MS = 3_000;
+    private static final long KEEP_OPENING_DELAY_MS = 20_000;
     private static final long NEVER_MS = 4_102_444_800_000L;
 
     @Option(names = "--java", hidden = true)
@@ -87,52 +87,52 @@ public final class SaleDemo implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Path folder = Files.createTempDirectory("mainstay-sale-");
-        Path its = Objects.requireNonNull(target);
+        Path directory = Files.createTempDirectory("mainstay-sale-");
+        Path saleDirectory = Objects.requireNonNull(target);
         int port = ReservedPorts.reserve();
-        Path routes = Files.writeString(folder.resolve("routes.yml"), Routes.TEXT);
-        try (Progress progress = new Progress(System.out, STEPS)) {
+        Path routes = Files.writeString(directory.resolve("routes.yml"), SaleGatewayRoutes.YAML);
+        try (ProgressPrinter progress = new ProgressPrinter(System.out, STEPS)) {
             progress.step("starting a node: gateway, registry, queue, coordinator");
             try (NodeProcess node =
                             NodeProcess.start(
                                     java,
                                     nodeFlags.stream().filter(flag -> !flag.isBlank()).toList(),
                                     serverClasspath,
-                                    folder.resolve("node"),
+                                    directory.resolve("node"),
                                     "gateway.port=" + port,
                                     "gateway.config=" + routes);
-                    Services services = services(folder, its, node)) {
-                open(progress, node, services);
+                    SaleServices services = services(directory, saleDirectory, node)) {
+                startServices(progress, node, services);
                 String shop = "http://127.0.0.1:" + port;
                 if (keep) {
-                    call(services.url("product") + "/branch/opening?in-ms=" + KEPT_START_MS, "");
+                    call(services.url("product") + "/branch/opening?in-ms=" + KEEP_OPENING_DELAY_MS, "");
                     progress.close();
                     System.out.printf(
                             "The sale: %s   It opens in %d s; Ctrl-C ends everything.%n",
-                            shop, KEPT_START_MS / 1_000);
+                            shop, KEEP_OPENING_DELAY_MS / 1_000);
                     Thread.currentThread().join();
                 }
-                sell(progress, node, services, shop);
-                settle(progress, node, services);
+                runSale(progress, node, services, shop);
+                awaitSettled(progress, node, services);
             }
             progress.step("comparing the databases");
-            int found = audit(folder, its);
-            if (found == CommandLine.ExitCode.OK) {
-                Folders.deleteAll(folder);
+            int exitCode = audit(directory, saleDirectory);
+            if (exitCode == CommandLine.ExitCode.OK) {
+                DirectoryCleaner.deleteRecursively(directory);
             }
-            return found;
+            return exitCode;
         } catch (AssertionError | IllegalStateException e) {
             System.out.println("The sale stopped: " + e.getMessage());
-            System.out.println("Logs and databases: " + folder);
+            System.out.println("Logs and databases: " + directory);
             return CommandLine.ExitCode.SOFTWARE;
         }
     }
 
-    private Services services(Path folder, Path its, NodeProcess node) {
-        return new Services(
+    private SaleServices services(Path directory, Path saleDirectory, NodeProcess node) {
+        return new SaleServices(
                 java,
-                its,
-                folder,
+                saleDirectory,
+                directory,
                 node,
                 Map.of(
                         "sale.product", PRODUCT,
@@ -143,69 +143,69 @@ public final class SaleDemo implements Callable<Integer> {
                         "sale.forgetful", "" + forgetful));
     }
 
-    private void open(Progress progress, NodeProcess node, Services services)
+    private void startServices(ProgressPrinter progress, NodeProcess node, SaleServices services)
             throws IOException, InterruptedException {
         progress.step("starting five services, each with a database of its own");
         String coordination = node.httpUrl() + "/api/v1/coordination/";
         call(coordination + "counters/sale." + PRODUCT, "{\"add\":" + lamps + "}");
         call(coordination + "filters/sale.products", "{\"add\":[\"" + PRODUCT + "\"]}");
-        Services.NAMES.forEach(services::launch);
-        Services.NAMES.forEach(services::awaitStarted);
+        SaleServices.NAMES.forEach(services::launch);
+        SaleServices.NAMES.forEach(services::awaitStarted);
     }
 
     private static void call(String url, String json) throws IOException, InterruptedException {
-        TestHttp.Response answer = TestHttp.call("POST", url, json);
-        if (answer.status() != 200) {
-            throw new IllegalStateException(url + " answered " + answer.body());
+        TestHttp.Response response = TestHttp.call("POST", url, json);
+        if (response.status() != 200) {
+            throw new IllegalStateException(url + " answered " + response.body());
         }
     }
 
-    private void sell(Progress progress, NodeProcess node, Services services, String address)
+    private void runSale(ProgressPrinter progress, NodeProcess node, SaleServices services, String address)
             throws IOException, InterruptedException {
         progress.step("waiting for the sale to open");
         Conditions.await(
                 "the gateway to find the services",
-                SETTLED,
+                STEP_TIMEOUT,
                 () ->
                         TestHttp.get(address + "/sale/question").status() == 200
                                 && TestHttp.get(address + "/orders?order=none").status() != 503);
-        call(services.url("product") + "/branch/opening?in-ms=" + HEAD_START_MS, "");
+        call(services.url("product") + "/branch/opening?in-ms=" + OPENING_DELAY_MS, "");
         int early = TestHttp.get(address + "/sale/way?ticket=1-a&answer=1").status();
-        progress.seen("who asks for the way of orders before gets " + early);
-        Thread.sleep(HEAD_START_MS);
+        progress.note("who asks for the way of orders before gets " + early);
+        Thread.sleep(OPENING_DELAY_MS);
         progress.step("%,d people want %,d lamps".formatted(buyers, lamps));
-        Shop shop = new Shop(address);
-        Buyers people = new Buyers(shop, PAY_WITHIN_MS);
-        progress.watch(() -> Progress.share(people.ended(), buyers) + " of them know how it ended");
-        people.begin(buyers);
+        SaleHttpClient shop = new SaleHttpClient(address);
+        BuyerSimulator simulator = new BuyerSimulator(shop, PAY_WITHIN_MS);
+        progress.setStatusSupplier(() -> ProgressPrinter.progressBar(simulator.finishedCount(), buyers) + " of them know how it ended");
+        simulator.start(buyers);
         Conditions.await(
                 "the first buyers to have paid",
-                SETTLED,
-                () -> people.ends().getOrDefault("paid", 0) > lamps / 10);
-        die(progress, services, "payment");
-        die(progress, services, "order");
-        progress.seen("SIGKILL to the node");
+                STEP_TIMEOUT,
+                () -> simulator.outcomeCounts().getOrDefault("paid", 0) > lamps / 10);
+        killAndRestart(progress, services, "payment");
+        killAndRestart(progress, services, "order");
+        progress.note("SIGKILL to the node");
         node.kill();
-        progress.seen("it is back after %d ms".formatted(node.restart().toMillis()));
-        people.awaitEnd();
-        progress.seen(
+        progress.note("it is back after %d ms".formatted(node.restart().toMillis()));
+        simulator.awaitFinished();
+        progress.note(
                 "%,d requests; it ended for them with %s"
-                        .formatted(shop.requests(), people.ends()));
+                        .formatted(shop.requests(), simulator.outcomeCounts()));
     }
 
-    private static void die(Progress progress, Services services, String name) {
-        progress.seen("SIGKILL to " + name);
+    private static void killAndRestart(ProgressPrinter progress, SaleServices services, String name) {
+        progress.note("SIGKILL to " + name);
         services.kill(name);
         services.launch(name);
         services.awaitStarted(name);
-        progress.seen(name + " is back");
+        progress.note(name + " is back");
     }
 
-    private static void settle(Progress progress, NodeProcess node, Services services) {
+    private static void awaitSettled(ProgressPrinter progress, NodeProcess node, SaleServices services) {
         progress.step("waiting until every order is decided and every transaction has ended");
         Conditions.await(
                 "the last order",
-                SETTLED,
+                STEP_TIMEOUT,
                 () ->
                         TestHttp.get(services.url("order") + "/branch/undecided")
                                         .body()
@@ -216,22 +216,22 @@ public final class SaleDemo implements Callable<Integer> {
         progress.step("ending the services");
     }
 
-    private int audit(Path folder, Path its) throws IOException, InterruptedException {
+    private int audit(Path directory, Path saleDirectory) throws IOException, InterruptedException {
         Process audit =
                 new ProcessBuilder(
                                 java.toString(),
                                 "-cp",
-                                JavaProcess.classpathOf(its),
+                                JavaProcess.classpathOf(saleDirectory),
                                 "io.mainstay.sale.Audit",
-                                folder.toString())
+                                directory.toString())
                         .redirectErrorStream(true)
                         .start();
         System.out.print(new String(audit.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
-        boolean holds = audit.waitFor() == 0;
+        boolean passed = audit.waitFor() == 0;
         System.out.println(
-                holds
+                passed
                         ? "Every check held."
-                        : "Not every check held. Databases and logs: " + folder);
-        return holds ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+                        : "Not every check held. Databases and logs: " + directory);
+        return passed ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 }

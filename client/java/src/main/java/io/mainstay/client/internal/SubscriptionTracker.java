@@ -1,0 +1,387 @@
+package io.mainstay.client.internal;
+
+import io.mainstay.client.Instance;
+import io.mainstay.client.Selector;
+import io.mainstay.client.ServiceView;
+import io.mainstay.client.ServiceView.Freshness;
+import io.mainstay.client.Subscription;
+import io.mainstay.registry.v1.ClientFrame;
+import io.mainstay.registry.v1.Subscribe;
+import io.mainstay.registry.v1.Unsubscribe;
+import io.mainstay.registry.v1.Update;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/// The services that this process is told of.
+///
+/// The node knows one subscription for each service. If all subscribers of a service here agree on a selector, the node selects; if they
+/// do not, it tells everything and each gets its part here.
+final class SubscriptionTracker {
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionTracker.class);
+
+    /// What a node takes on one stream; it ends the stream at one more.
+    static final int MAX_SERVICES = 1_000;
+
+    /// A node ends the stream, and with it what is registered, at a longer one.
+    private static final int MAX_NAME_CHARS = 256;
+
+    private final Loop loop;
+    private final Consumer<ClientFrame> sender;
+    private final ViewCache cache;
+    private final Callbacks callbacks;
+
+    /// Read by any thread, changed on the loop.
+    private final Map<String, SubscribedService> services = new ConcurrentHashMap<>();
+
+    /// Unsubscribed from on this stream: updates of them may still be under way.
+    private final Set<String> unsubscribed = new HashSet<>();
+
+    private boolean connected;
+
+    /// This process stood still, and what comes now may have waited all the time.
+    private boolean awaitingConfirmation;
+
+    private String clusterId = "";
+
+    SubscriptionTracker(Loop loop, Consumer<ClientFrame> sender, ViewCache cache, Callbacks callbacks) {
+        this.loop = loop;
+        this.sender = sender;
+        this.cache = cache;
+        this.callbacks = callbacks;
+    }
+
+    /// Any thread.
+    Subscription subscribe(String name, Selector selector) {
+        if (name.isBlank() || ProtoConverter.service(name).length() > MAX_NAME_CHARS) {
+            throw new IllegalArgumentException(
+                    "A service has a name of 1 to %d characters.".formatted(MAX_NAME_CHARS));
+        }
+        LocalSubscription subscription = new LocalSubscription(this, name.toLowerCase(Locale.ROOT), selector, callbacks);
+        loop.execute(() -> add(subscription));
+        return subscription;
+    }
+
+    private void add(LocalSubscription subscription) {
+        if (subscription.isClosed()) {
+            return;
+        }
+        if (services.size() >= MAX_SERVICES && !services.containsKey(subscription.service())) {
+            LOG.error(
+                    "Nothing will be known of {}: this process is told of {} services, the most there may be; close subscriptions",
+                    subscription.service(),
+                    MAX_SERVICES);
+            return;
+        }
+        SubscribedService service =
+                services.computeIfAbsent(
+                        subscription.service(),
+                        name -> {
+                            SubscribedService created = new SubscribedService(name, subscription.selector());
+                            cache.load(name, subscription.selector()).ifPresent(created::restore);
+                            if (unsubscribed.contains(name)) {
+                                created.markSelectorChanged();
+                            }
+                            return created;
+                        });
+        service.subscriptions.add(subscription);
+        if (service.subscriptions.size() == 1 || service.widen(subscription.selector())) {
+            sendSubscribe(service);
+        }
+        service.offer(subscription);
+    }
+
+    void remove(LocalSubscription subscription) {
+        loop.execute(
+                () -> {
+                    SubscribedService service = services.get(subscription.service());
+                    if (service != null
+                            && service.subscriptions.remove(subscription)
+                            && service.subscriptions.isEmpty()) {
+                        services.remove(subscription.service());
+                        if (!connected) {
+                            return;
+                        }
+                        unsubscribed.add(subscription.service());
+                        sender.accept(
+                                ClientFrame.newBuilder()
+                                        .setUnsubscribe(
+                                                Unsubscribe.newBuilder()
+                                                        .setService(ProtoConverter.service(subscription.service())))
+                                        .build());
+                    }
+                });
+    }
+
+    private void sendSubscribe(SubscribedService service) {
+        if (!connected) {
+            return;
+        }
+        Subscribe.Builder subscribe =
+                Subscribe.newBuilder()
+                        .setService(ProtoConverter.service(service.name))
+                        .setKnownRevision(service.resumableRevision(clusterId));
+        if (!service.selector.equals(Selector.ALL)) {
+            subscribe.setSelector(ProtoConverter.selector(service.selector));
+        }
+        sender.accept(ClientFrame.newBuilder().setSubscribe(subscribe).build());
+    }
+
+    void onConnected(String cluster) {
+        connected = true;
+        awaitingConfirmation = false;
+        clusterId = cluster;
+        unsubscribed.clear();
+        for (SubscribedService service : services.values()) {
+            service.onNewStream();
+            sendSubscribe(service);
+        }
+    }
+
+    /// The cluster whose revisions are known; empty: none.
+    String clusterId() {
+        return clusterId;
+    }
+
+    /// What is known may not hold any more.
+    void markStale() {
+        for (SubscribedService service : services.values()) {
+            if (service.setFreshness(Freshness.STALE)) {
+                service.notifySubscribers();
+            }
+        }
+    }
+
+    void onPause() {
+        awaitingConfirmation = true;
+        markStale();
+    }
+
+    void onDisconnected() {
+        connected = false;
+        markStale();
+    }
+
+    /// The node has told everything up to now.
+    void onViewsConfirmed() {
+        awaitingConfirmation = false;
+        long now = loop.wallMs();
+        for (SubscribedService service : services.values()) {
+            if (service.isFromCluster(clusterId) && service.setFreshness(Freshness.LIVE)) {
+                service.asOfMs = now;
+                service.notifySubscribers();
+            }
+        }
+    }
+
+    /// @return false if the update does not fit what is known: the stream is of no use any more
+    boolean onUpdate(Update update) {
+        SubscribedService service = services.get(update.getService().toLowerCase(Locale.ROOT));
+        if (service == null) {
+            return true;
+        }
+        switch (service.apply(update, clusterId)) {
+            case APPLIED -> {}
+            case IGNORED -> {
+                return true;
+            }
+            case REVISION_MISMATCH -> {
+                LOG.warn(
+                        "The node's update of {} leads from revision {}, this client has {}; it connects anew",
+                        service.name,
+                        update.getFromRevision(),
+                        service.revision);
+                service.invalidateRevision();
+                return false;
+            }
+        }
+        service.asOfMs = loop.wallMs();
+        service.setFreshness(awaitingConfirmation ? Freshness.STALE : Freshness.LIVE);
+        service.notifySubscribers();
+        cache.save(service.name, service.selector, service.snapshot());
+        return true;
+    }
+
+    /// Views of everything that is subscribed to. Any thread.
+    List<ServiceView> views() {
+        return services.values().stream().map(SubscribedService::view).toList();
+    }
+
+    /// What came of an update.
+    private enum ApplyResult {
+        APPLIED,
+        /// Of another selection, or older than what is known: it says nothing of how things are now.
+        IGNORED,
+        REVISION_MISMATCH
+    }
+
+    /// One service, as the node tells it.
+    static final class SubscribedService {
+        private final String name;
+        private final List<LocalSubscription> subscriptions = new java.util.ArrayList<>();
+        private Selector selector;
+        private final Map<String, io.mainstay.registry.v1.Instance> wireInstances =
+                new java.util.TreeMap<>();
+        private final Map<String, Instance> instances = new HashMap<>();
+        private String cluster = "";
+
+        /// The selector was changed on this stream. A full update may be the old selection's, so nothing that it says is built upon later.
+        private boolean selectorChanged;
+
+        /// What is known was selected by this one, and more is wanted by now; `null`: it is all that is wanted.
+        private @Nullable Selector narrowerSelector;
+
+        private long revision;
+        private Freshness freshness = Freshness.UNKNOWN;
+        private long asOfMs;
+        private boolean instancesChanged = true;
+        private volatile ServiceView view;
+
+        SubscribedService(String name, Selector selector) {
+            this.name = name;
+            this.selector = selector;
+            view = new ServiceView(name, 0, List.of(), Freshness.UNKNOWN, 0);
+        }
+
+        /// @return whether the node has to be asked for more than it tells now
+        boolean widen(Selector other) {
+            if (selector.equals(other) || selector.equals(Selector.ALL)) {
+                return false;
+            }
+            narrowerSelector = narrowerSelector == null ? selector : narrowerSelector;
+            selector = Selector.ALL;
+            markSelectorChanged();
+            return true;
+        }
+
+        void markSelectorChanged() {
+            cluster = "";
+            selectorChanged = true;
+        }
+
+        void onNewStream() {
+            if (selectorChanged) {
+                selectorChanged = false;
+                cluster = "";
+            }
+        }
+
+        void restore(ViewCache.Snapshot saved) {
+            cluster = saved.clusterId();
+            put(saved.update());
+            revision = saved.update().getToRevision();
+            asOfMs = saved.savedAtMs();
+            freshness = Freshness.STALE;
+            publish();
+        }
+
+        ViewCache.Snapshot snapshot() {
+            return new ViewCache.Snapshot(
+                    selectorChanged ? "" : cluster,
+                    asOfMs,
+                    Update.newBuilder()
+                            .setService(ProtoConverter.service(name))
+                            .setToRevision(revision)
+                            .setFull(true)
+                            .addAllPut(wireInstances.values())
+                            .build());
+        }
+
+        long resumableRevision(String currentCluster) {
+            return !selectorChanged && cluster.equals(currentCluster) ? revision : 0;
+        }
+
+        boolean isFromCluster(String currentCluster) {
+            return cluster.equals(currentCluster);
+        }
+
+        void invalidateRevision() {
+            cluster = "";
+        }
+
+        ApplyResult apply(Update update, String currentCluster) {
+            boolean sameCluster = cluster.equals(currentCluster);
+            if (sameCluster && update.getToRevision() < revision) {
+                // An update that was under way when the subscription changed; a newer one is known.
+                return ApplyResult.IGNORED;
+            }
+            if (update.getFull()) {
+                narrowerSelector = null;
+                wireInstances.clear();
+                instances.clear();
+                cluster = currentCluster;
+            } else if (!sameCluster || update.getFromRevision() != revision) {
+                // Of the old selection; the new one begins with a full update.
+                return selectorChanged ? ApplyResult.IGNORED : ApplyResult.REVISION_MISMATCH;
+            }
+            put(update);
+            for (String removedId : update.getRemovedList()) {
+                wireInstances.remove(removedId);
+                instances.remove(removedId);
+            }
+            instancesChanged |= update.getFull() || update.getPutCount() + update.getRemovedCount() > 0;
+            revision = update.getToRevision();
+            return ApplyResult.APPLIED;
+        }
+
+        private void put(Update update) {
+            for (io.mainstay.registry.v1.Instance one : update.getPutList()) {
+                String id = one.getInstanceId();
+                try {
+                    instances.put(id, ProtoConverter.instance(one));
+                    wireInstances.put(id, one);
+                } catch (IllegalArgumentException e) {
+                    // One that nobody can call is no reason to lose the others.
+                    LOG.warn("The instance {}/{} is left out: {}", name, id, e.getMessage());
+                    instances.remove(id);
+                    wireInstances.remove(id);
+                }
+            }
+        }
+
+        boolean setFreshness(Freshness now) {
+            if (freshness == now || freshness == Freshness.UNKNOWN && now == Freshness.STALE) {
+                return false;
+            }
+            freshness = now;
+            return true;
+        }
+
+        private void publish() {
+            List<Instance> list =
+                    instancesChanged || view.instances().size() != wireInstances.size()
+                            ? wireInstances.keySet().stream()
+                                    .map(id -> java.util.Objects.requireNonNull(instances.get(id)))
+                                    .toList()
+                            : view.instances();
+            instancesChanged = false;
+            view = new ServiceView(name, revision, list, freshness, asOfMs);
+        }
+
+        void notifySubscribers() {
+            publish();
+            subscriptions.forEach(this::offer);
+        }
+
+        /// Says nothing to who wants more than is known yet.
+        void offer(LocalSubscription subscription) {
+            if (narrowerSelector == null || narrowerSelector.equals(subscription.selector())) {
+                subscription.offer(view);
+            }
+        }
+
+        ServiceView view() {
+            return view;
+        }
+    }
+}

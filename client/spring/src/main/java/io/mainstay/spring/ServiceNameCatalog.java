@@ -1,0 +1,44 @@
+package io.mainstay.spring;
+
+import io.mainstay.client.MainstayClient;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// Names of the services that have instances. While no node answers, those that were known last. Thread-safe.
+final class ServiceNameCatalog {
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceNameCatalog.class);
+
+    private static final long TIMEOUT_MS = 2_000;
+
+    private final MainstayClient client;
+    private final Runnable onChange;
+    private volatile List<String> cached = List.of();
+
+    ServiceNameCatalog(MainstayClient client, Runnable onChange) {
+        this.client = client;
+        this.onChange = onChange;
+    }
+
+    /// Asks a node, and blocks until it has answered or 2 s are over.
+    List<String> fetchNames() {
+        try {
+            List<String> names = client.services().get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            boolean changed = !names.equals(cached);
+            cached = names;
+            if (changed) {
+                onChange.run();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("The names of services are those known before: {}", e.toString());
+        }
+        return cached;
+    }
+}

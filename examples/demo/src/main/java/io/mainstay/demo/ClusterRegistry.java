@@ -1,0 +1,137 @@
+package io.mainstay.demo;
+
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.JoinSettings;
+import io.mainstay.testkit.NodeProcess;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/// Nodes that let each other in as people do it. All clients begin at the second one, and that is the one to die.
+record ClusterRegistry(List<NodeProcess> nodes) implements RegistryUnderTest {
+
+    /// What `mainstay cluster status` says first when the cluster is whole.
+    private static final String FAULT_TOLERANT_PREFIX = "Any ";
+
+    private static final int VICTIM_INDEX = 1;
+
+    static ClusterRegistry start(int size, Path java, List<String> flags, String classpath, Path home) {
+        List<NodeProcess> nodes = new ArrayList<>();
+        ClusterRegistry cluster = new ClusterRegistry(nodes);
+        try {
+            String first = "127.0.0.1:" + ReservedPorts.reserve();
+            for (int i = 1; i <= size; i++) {
+                List<String> settings = new ArrayList<>(List.of("node.id=node-" + i));
+                if (i > 1) {
+                    settings.add("peer.port=" + ReservedPorts.reserve());
+                    settings.addAll(List.of(JoinSettings.request(nodes.getFirst(), first)));
+                }
+                nodes.add(
+                        NodeProcess.start(
+                                java,
+                                flags,
+                                classpath,
+                                home.resolve("node-" + i),
+                                settings.toArray(String[]::new)));
+            }
+            cluster.awaitFaultTolerant();
+            return cluster;
+        } catch (IOException e) {
+            cluster.close();
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            cluster.close();
+            throw new IllegalStateException("interrupted at the start", e);
+        } catch (RuntimeException | Error e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /// Until any node may be lost.
+    private void awaitFaultTolerant() {
+        Conditions.await(
+                "the nodes to have each other's state",
+                Duration.ofMinutes(2),
+                () ->
+                        TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster")
+                                .body()
+                                .matches("(?s).*\"verdict\"\\s*:\\s*\"" + FAULT_TOLERANT_PREFIX + ".*"));
+    }
+
+    /// As users write them into one line: the mortal one first.
+    private String joinAddresses(Function<NodeProcess, String> address) {
+        List<NodeProcess> order = new ArrayList<>(nodes);
+        order.addFirst(order.remove(VICTIM_INDEX));
+        return order.stream().map(address).collect(Collectors.joining(","));
+    }
+
+    @Override
+    public String name() {
+        return "a cluster of " + nodes.size() + " nodes";
+    }
+
+    @Override
+    public String eurekaUrl() {
+        return nodes.getLast().eurekaUrl();
+    }
+
+    @Override
+    public String clientUrls() {
+        return joinAddresses(NodeProcess::eurekaUrl);
+    }
+
+    @Override
+    public String streamingAddresses() {
+        return joinAddresses(node -> "127.0.0.1:" + node.grpcPort());
+    }
+
+    @Override
+    public String consoleUrl() {
+        return nodes.getLast().httpUrl() + "/#/nodes";
+    }
+
+    @Override
+    public String amqpAddresses() {
+        return joinAddresses(node -> "127.0.0.1:" + node.amqpPort());
+    }
+
+    @Override
+    public boolean survivesNodeLoss() {
+        return true;
+    }
+
+    @Override
+    public void kill() {
+        nodes.get(VICTIM_INDEX).kill();
+    }
+
+    @Override
+    public void restart() {
+        nodes.get(VICTIM_INDEX).restart();
+    }
+
+    @Override
+    public String restartedUrl() {
+        return nodes.get(VICTIM_INDEX).eurekaUrl();
+    }
+
+    @Override
+    public Duration stepTimeout() {
+        return Duration.ofSeconds(60);
+    }
+
+    @Override
+    public void close() {
+        nodes.parallelStream().forEach(NodeProcess::close);
+    }
+}

@@ -1,0 +1,444 @@
+package io.mainstay.demo;
+
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.DemoServiceProcess;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/// What happens in the demo, in this order: start, orders, one instance more, one drained, one killed, a consumer of orders
+/// killed, the registry killed and started, or one node of it while the others go on, and a count of every order. On a server without queues orders are calls from
+/// service to service, and nothing of messages happens. Told shortly it is the kill of the registry only.
+final class DemoScenario implements AutoCloseable {
+    private static final int STEPS = 9;
+    private static final int SHORT_STEPS = 5;
+    private static final String SCALED = "inventory";
+    private static final String CONSUMER = "payment";
+    private static final List<String> SERVICES =
+            List.of("order", "notification", CONSUMER, CONSUMER, SCALED, SCALED);
+    private static final List<String> SHORT_RUN_SERVICES =
+            List.of("order", "notification", CONSUMER, SCALED);
+    private static final int FIRST_ORDERS = 20;
+
+    /// So many that payments have some in hand when one of them is killed.
+    private static final int BURST_SIZE = 60;
+
+    private final ProgressPrinter progress;
+    private final ScenarioReport report;
+    private final RegistryUnderTest registry;
+    private final ShopServices shop;
+    private final boolean shortRun;
+    private final OrderLoadGenerator load;
+    private final DemoServiceProcess spare;
+
+    /// How long anything may take. Grows with what the start of the shop took: the machine may have other work.
+    private Duration timeout;
+
+    private DemoScenario(ProgressPrinter progress, ScenarioReport report, RegistryUnderTest registry, ShopServices shop, boolean shortRun) {
+        this.progress = progress;
+        this.report = report;
+        this.registry = registry;
+        this.shop = shop;
+        this.shortRun = shortRun;
+        this.timeout = registry.stepTimeout();
+        this.spare = startServices();
+        this.load = startOrders();
+    }
+
+    static int steps(boolean shortRun) {
+        return shortRun ? SHORT_STEPS : STEPS;
+    }
+
+    /// Starts the registry, the shop on it and the orders.
+    static DemoScenario begin(
+            ProgressPrinter progress,
+            ScenarioReport report,
+            Supplier<RegistryUnderTest> start,
+            ClientLibrary library,
+            Path directory,
+            boolean shortRun) {
+        progress.step("starting the registry");
+        double from = progress.seconds();
+        RegistryUnderTest registry = start.get();
+        progress.note(
+                "%s answers after %.1f s: %s"
+                        .formatted(
+                                registry.name(), progress.seconds() - from, registry.consoleUrl()));
+        ShopServices shop = new ShopServices(library, registry, directory);
+        try {
+            return new DemoScenario(progress, report, registry, shop, shortRun);
+        } catch (RuntimeException | Error e) {
+            shop.close();
+            registry.close();
+            throw e;
+        }
+    }
+
+    private DemoServiceProcess startServices() {
+        progress.step(
+                (shortRun
+                                ? "starting order, notification, payment and inventory with "
+                                : "starting order, notification, two payments and two inventories with ")
+                        + shop.library().displayName());
+        double from = progress.seconds();
+        List<DemoServiceProcess> services =
+                (shortRun ? SHORT_RUN_SERVICES : SERVICES).stream().map(shop::launch).toList();
+        services.forEach(DemoServiceProcess::awaitStarted);
+        Duration took = Duration.ofMillis((long) (1_000 * (progress.seconds() - from)));
+        timeout = Collections.max(List.of(timeout, took.multipliedBy(2)));
+        for (DemoServiceProcess client : services) {
+            awaitSeen(client, ids(services));
+        }
+        progress.note("each sees all of them after %.1f s".formatted(progress.seconds() - from));
+        return services.getLast();
+    }
+
+    private OrderLoadGenerator startOrders() {
+        progress.step(
+                hasQueues()
+                        ? "sending orders: order calls inventory by name and sends the order to a queue;"
+                                + " payment takes it from there and tells notification"
+                        : "sending orders: order calls inventory, payment and notification by name");
+        OrderLoadGenerator orders = new OrderLoadGenerator(shop.running().getFirst().url());
+        Conditions.await("the first orders", timeout, () -> orders.acceptedCount() >= FIRST_ORDERS);
+        report.addCheck(
+                "the first orders went through",
+                orders.failures(0, Long.MAX_VALUE).isEmpty(),
+                orders.sent() + " sent, " + orders.acceptedCount() + " done");
+        return orders;
+    }
+
+    /// Tells the rest.
+    void run() throws IOException, InterruptedException {
+        if (!shortRun) {
+            drainInstance(addInstance());
+            killInstance(spare);
+            if (hasQueues()) {
+                killConsumer();
+            }
+        }
+        killRegistry();
+        auditOrders();
+    }
+
+    private boolean hasQueues() {
+        return !registry.amqpAddresses().isEmpty();
+    }
+
+    private DemoServiceProcess addInstance() throws IOException, InterruptedException {
+        progress.step("adding a third inventory");
+        long fromMs = System.currentTimeMillis();
+        DemoServiceProcess added = shop.launch(SCALED);
+        // The start of a JVM is nobody's delay: the clock runs from the registration.
+        awaitRegistry(added, true);
+        long registeredMs = System.currentTimeMillis();
+        progress.note("registered %d ms after its launch".formatted(registeredMs - fromMs));
+        Map<String, Long> seen = new TreeMap<>();
+        for (DemoServiceProcess client : otherInstances(added)) {
+            seen.put(
+                    client.id(),
+                    Math.max(0, awaitSighting(client, added, true, fromMs) - registeredMs));
+        }
+        recordChange("a new instance", 0, seen, fromMs, "18 s");
+        checkNoFailures("no order failed while an instance was added", fromMs);
+        return added;
+    }
+
+    private void drainInstance(DemoServiceProcess leaving) throws IOException, InterruptedException {
+        progress.step("draining " + leaving.id() + ": out of service, then an ordinary end");
+        long fromMs = System.currentTimeMillis();
+        registry.overrideStatus(SCALED, leaving.id(), "OUT_OF_SERVICE");
+        long registryMs = awaitRegistry(leaving, false) - fromMs;
+        Map<String, Long> seen = new TreeMap<>();
+        for (DemoServiceProcess client : otherInstances(leaving)) {
+            seen.put(client.id(), awaitSighting(client, leaving, false, fromMs) - fromMs);
+        }
+        leaving.process().terminate();
+        recordChange("an instance drained", registryMs, seen, fromMs, "30 s");
+        checkNoFailures("no order failed while an instance was drained and ended", fromMs);
+    }
+
+    private void killInstance(DemoServiceProcess victim) throws IOException, InterruptedException {
+        progress.step("SIGKILL to " + victim.id() + ": " + shop.library().failureDetection());
+        long fromMs = System.currentTimeMillis();
+        victim.process().kill();
+        long registryMs = awaitRegistry(victim, false) - fromMs;
+        Map<String, Long> seen = new TreeMap<>();
+        for (DemoServiceProcess client : otherInstances(victim)) {
+            seen.put(client.id(), awaitSighting(client, victim, false, fromMs) - fromMs);
+        }
+        long propagatedAtMs = fromMs + seen.values().stream().mapToLong(Long::longValue).max().orElse(0);
+        long orders = load.sent();
+        Conditions.await("orders after it", timeout, () -> load.sent() > orders + 5);
+        recordChange("an instance killed", registryMs, seen, fromMs, "57 s, 488 orders failed");
+        report.addCheck(
+                "no order failed once the clients had seen the dead instance go",
+                load.failures(propagatedAtMs, Long.MAX_VALUE).isEmpty(),
+                load.failures(fromMs, propagatedAtMs).size()
+                        + " failed before: the shop does not call again");
+    }
+
+    private void killConsumer() throws IOException, InterruptedException {
+        DemoServiceProcess victim =
+                shop.running().stream()
+                        .filter(service -> service.id().startsWith(CONSUMER))
+                        .findFirst()
+                        .orElseThrow();
+        progress.step("SIGKILL to " + victim.id() + " with orders in its hands");
+        long fromMs = System.currentTimeMillis();
+        load.sendBurst(BURST_SIZE);
+        Set<Long> accepted = load.accepted();
+        victim.process().kill();
+        long killedMs = System.currentTimeMillis();
+        Set<Long> unpaid = load.accepted();
+        unpaid.removeAll(shop.ledger().recordedOrders("paid"));
+        long registryMs = awaitRegistry(victim, CONSUMER, false) - killedMs;
+        Map<String, Long> seen = new TreeMap<>();
+        for (DemoServiceProcess client : otherInstances(victim)) {
+            seen.put(client.id(), awaitSighting(client, victim, false, fromMs) - killedMs);
+        }
+        Conditions.await(
+                "the other payment to pay them",
+                timeout,
+                () -> shop.ledger().recordedOrders("paid").containsAll(accepted));
+        recordChange("a payment killed", registryMs, seen, fromMs, "-");
+        progress.note(
+                "%d orders were open, %d of them in its hands: the other one has paid all"
+                        .formatted(unpaid.size(), shop.ledger().recordedOrders("redelivered").size()));
+        checkNoFailures("no order failed while a payment was killed", fromMs);
+    }
+
+    private void killRegistry() throws IOException, InterruptedException {
+        boolean clustered = registry.survivesNodeLoss();
+        progress.step(
+                "SIGKILL to the "
+                        + (clustered
+                                ? "node that all clients talk to"
+                                : hasQueues() ? "node: registry and queues at once" : "registry"));
+        Set<String> before = registeredInstances(registry.eurekaUrl());
+        long fromMs = System.currentTimeMillis();
+        registry.kill();
+        if (clustered) {
+            awaitWritesAccepted();
+        } else {
+            registry.restart();
+        }
+        long recoveryMs = System.currentTimeMillis() - fromMs;
+        Set<String> first = registeredInstances(registry.eurekaUrl());
+        progress.note(
+                clustered
+                        ? "the others take changes of every service after %d ms".formatted(recoveryMs)
+                        : "it answers after %d ms".formatted(recoveryMs));
+        report.addCheck(
+                clustered
+                        ? "the other nodes knew every instance after the kill"
+                        : "the registry knew every instance in its first answer after the kill",
+                first.equals(before),
+                first.size() + " of " + before.size());
+        // Two leases later every client has fetched again, and a lease that was lost would have
+        // ended.
+        long orders = load.sent();
+        Conditions.await(
+                "two leases to pass",
+                timeout,
+                () -> System.currentTimeMillis() > fromMs + recoveryMs + 6_000 && load.sent() > orders);
+        if (clustered) {
+            restartNode(before);
+        }
+        Set<String> lost = new TreeSet<>();
+        for (DemoServiceProcess client : shop.running()) {
+            for (DemoServiceProcess.DiscoveryEvent sighting : client.discoveryEvents()) {
+                if (!sighting.present() && sighting.atMs() >= fromMs) {
+                    lost.add(sighting.id() + " at " + client.id());
+                }
+            }
+        }
+        report.addCheck(
+                "no client lost an instance because of it",
+                lost.isEmpty(),
+                lost.isEmpty() ? "none was lost" : String.join(", ", lost));
+        Set<String> now = registeredInstances(registry.eurekaUrl());
+        report.addCheck(
+                "every lease was renewed after it",
+                now.equals(before),
+                now.size() + " of " + before.size());
+        recordChange(
+                hasQueues() ? "the node killed" : "the registry killed",
+                recoveryMs,
+                Map.of(),
+                fromMs,
+                "forgot all four, 109 failed");
+        checkNoFailures("no order failed while the registry was away", fromMs);
+    }
+
+    /// Each service may have been led by the node that is gone. An override that says what is so already changes nothing for anybody.
+    private void awaitWritesAccepted() {
+        for (DemoServiceProcess service : shop.running()) {
+            String name = service.id().substring(0, service.id().indexOf(':'));
+            Conditions.await(
+                    "a change of " + name,
+                    timeout,
+                    () -> {
+                        registry.overrideStatus(name, service.id(), "UP");
+                        return true;
+                    });
+        }
+    }
+
+    private void restartNode(Set<String> before) throws IOException, InterruptedException {
+        long fromMs = System.currentTimeMillis();
+        registry.restart();
+        progress.note(
+                "the node is back after %d ms".formatted(System.currentTimeMillis() - fromMs));
+        Set<String> first = registeredInstances(registry.restartedUrl());
+        report.addCheck(
+                "the node knew every instance in its first answer after its return",
+                first.equals(before),
+                first.size() + " of " + before.size());
+    }
+
+    /// No more orders come, and those that are there go their way to the end.
+    private void auditOrders() throws IOException {
+        progress.step("counting");
+        load.close();
+        Set<Long> accepted = load.accepted();
+        if (!hasQueues()) {
+            report.setOrderSummary(load.sent() + " sent, " + accepted.size() + " done");
+            return;
+        }
+        OrderLedger ledger = shop.ledger();
+        boolean completed = true;
+        try {
+            Conditions.await(
+                    "the last order to be paid and told of",
+                    timeout,
+                    () ->
+                            ledger.recordedOrders("notified").containsAll(accepted)
+                                    && ledger.recordedOrders("paid").equals(ledger.recordedOrders("notified")));
+        } catch (AssertionError e) {
+            completed = false;
+        }
+        Set<Long> paid = ledger.recordedOrders("paid");
+        Set<Long> notified = ledger.recordedOrders("notified");
+        report.setOrderSummary(
+                "%d sent, %d taken, %d paid, %d notified"
+                        .formatted(load.sent(), accepted.size(), paid.size(), notified.size()));
+        report.addCheck(
+                "every order that was taken is paid, once",
+                paid.containsAll(accepted),
+                "%d of %d; %d were delivered again after the kills, %d of them recognised as paid"
+                        .formatted(
+                                accepted.stream().filter(paid::contains).count(),
+                                accepted.size(),
+                                ledger.recordedOrders("redelivered").size(),
+                                ledger.recordedOrders("recognised").size()));
+        report.addCheck(
+                "every paid order is notified",
+                completed && notified.equals(paid),
+                notified.size() + " of " + paid.size());
+    }
+
+    private void recordChange(
+            String description, long registryMs, Map<String, Long> seen, long fromMs, String stockEurekaResult) {
+        long failed = load.failures(fromMs, Long.MAX_VALUE).size();
+        ChangeTiming change = new ChangeTiming(description, registryMs, seen, failed, stockEurekaResult);
+        report.addChange(change);
+        if (!seen.isEmpty()) {
+            progress.note(
+                    "registry after %d ms, last client after %d ms"
+                            .formatted(registryMs, change.slowestClientMs()));
+        }
+    }
+
+    private void checkNoFailures(String description, long fromMs) {
+        List<OrderLoadGenerator.Failure> failures = load.failures(fromMs, Long.MAX_VALUE);
+        report.addCheck(
+                description,
+                failures.isEmpty(),
+                failures.isEmpty()
+                        ? "0 failed"
+                        : failures.size() + " failed, first: " + failures.getFirst().reason());
+    }
+
+    private long awaitRegistry(DemoServiceProcess service, boolean present) {
+        return awaitRegistry(service, SCALED, present);
+    }
+
+    private long awaitRegistry(DemoServiceProcess service, String name, boolean present) {
+        Conditions.await(
+                "the registry to " + (present ? "show " : "drop ") + service.id(),
+                timeout,
+                () -> registry.upInstances(name).contains(service.id()) == present);
+        return System.currentTimeMillis();
+    }
+
+    private long awaitSighting(
+            DemoServiceProcess client, DemoServiceProcess service, boolean present, long fromMs) {
+        return Conditions.awaitValue(
+                client.id() + " to see " + service.id() + (present ? " come" : " go"),
+                timeout,
+                () -> {
+                    for (DemoServiceProcess.DiscoveryEvent sighting : client.discoveryEvents()) {
+                        if (sighting.atMs() >= fromMs
+                                && sighting.present() == present
+                                && sighting.id().equals(service.id())) {
+                            return sighting.atMs();
+                        }
+                    }
+                    return null;
+                });
+    }
+
+    private void awaitSeen(DemoServiceProcess client, Set<String> ids) {
+        Conditions.await(
+                client.id() + " to see " + ids, timeout, () -> client.visibleInstances().containsAll(ids));
+    }
+
+    private Set<String> registeredInstances(String url) throws IOException, InterruptedException {
+        Set<String> all = new TreeSet<>();
+        for (String service : new TreeSet<>(SERVICES)) {
+            all.addAll(registry.upInstances(url, service));
+        }
+        return all;
+    }
+
+    private List<DemoServiceProcess> otherInstances(DemoServiceProcess one) {
+        return shop.running().stream().filter(service -> service != one).toList();
+    }
+
+    private static Set<String> ids(List<DemoServiceProcess> services) {
+        Set<String> ids = new TreeSet<>();
+        services.forEach(service -> ids.add(service.id()));
+        return ids;
+    }
+
+    /// Where everything is, for somebody who wants to look around.
+    void printEndpoints(PrintStream out) {
+        out.printf(
+                "%n%s: %s   clients: %s%n",
+                registry.name(), registry.consoleUrl(), registry.clientUrls());
+        for (DemoServiceProcess service : shop.running()) {
+            out.printf(
+                    "  %-22s %s/sightings   pid %d%n",
+                    service.id(), service.url(), service.process().pid());
+        }
+        out.println("Orders go on. Ctrl-C ends everything.");
+        out.flush();
+    }
+
+    @Override
+    public void close() {
+        load.close();
+        shop.close();
+        registry.close();
+    }
+}
