@@ -5,7 +5,7 @@ import io.mainstay.bench.coordination.CoordinationBench;
 import io.mainstay.bench.gateway.GatewayBench;
 import io.mainstay.bench.kernel.KernelBench;
 import io.mainstay.bench.log.KafkaBench;
-import io.mainstay.bench.process.Steal;
+import io.mainstay.bench.process.CpuSteal;
 import io.mainstay.bench.registry.ClusterBench;
 import io.mainstay.bench.registry.RegistryBench;
 import io.mainstay.bench.transactions.TransactionBench;
@@ -36,9 +36,9 @@ public final class Bench {
     private Bench() {}
 
     public static void main(String[] args) {
-        Optional<Steal> before = Steal.now();
+        Optional<CpuSteal> before = CpuSteal.now();
         int code = new CommandLine(new Bench()).execute(args);
-        before.flatMap(then -> Steal.now().map(now -> now.percentSince(then)))
+        before.flatMap(then -> CpuSteal.now().map(now -> now.percentSince(then)))
                 .filter(percent -> percent > 0)
                 .ifPresent(
                         percent ->

@@ -18,10 +18,10 @@ import java.util.concurrent.Callable;
 public final class AmqpBench implements Callable<Integer> {
 
     /// What a load takes beside its time: the start and the end of PerfTest.
-    private static final int BESIDE_SECONDS = 3;
+    private static final int OVERHEAD_SECONDS = 3;
 
     /// Not run unless they are asked for.
-    private static final Set<String> OTHERS = Set.of("backlog", "deep", "trickle", "delays");
+    private static final Set<String> OPTIONAL_SCENARIOS = Set.of("backlog", "deep", "trickle", "delays");
 
     @Option(names = "--java", required = true, hidden = true)
     private String java = "";
@@ -106,14 +106,14 @@ public final class AmqpBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        List<Scenario> chosen = new ArrayList<>();
-        String objection = choose(chosen);
-        if (!objection.isEmpty()) {
-            System.out.println(objection);
+        List<AmqpScenario> selected = new ArrayList<>();
+        String problem = selectScenarios(selected);
+        if (!problem.isEmpty()) {
+            System.out.println(problem);
             return 2;
         }
-        boolean alone = chosen.stream().allMatch(AmqpBench::isOfTheNodeAlone);
-        if (!nodeOnly && !alone && !RabbitMq.installed()) {
+        boolean mainstayOnly = selected.stream().allMatch(AmqpBench::isMainstayOnly);
+        if (!nodeOnly && !mainstayOnly && !RabbitMqProcess.isInstalled()) {
             System.out.println(
                     "RabbitMQ is not installed, so there is nothing to compare with: install Debian's package rabbitmq-server, name another one's program in RABBITMQ_PROGRAM, or use --node-only.");
             return peerOnly ? 1 : 0;
@@ -126,9 +126,9 @@ public final class AmqpBench implements Callable<Integer> {
                                         ProcessHandle.current()
                                                 .descendants()
                                                 .forEach(ProcessHandle::destroy)));
-        try (Brokers brokers =
-                new Brokers(
-                        new Programs(
+        try (BenchBrokerSet brokers =
+                new BenchBrokerSet(
+                        new BrokerLaunchConfig(
                                 java,
                                 serverClasspath,
                                 loadClasspath,
@@ -137,70 +137,70 @@ public final class AmqpBench implements Callable<Integer> {
                                 flags),
                         peerOnly ? List.of() : collectors,
                         !nodeOnly)) {
-            int loads = chosen.stream().mapToInt(scenario -> scenario.loads(brokers)).sum();
+            int loads = selected.stream().mapToInt(scenario -> scenario.loadsPerRound(brokers)).sum();
             if (loads > 0) {
-                long all = (long) loads * (rounds + 1) * (seconds + BESIDE_SECONDS);
+                long totalSeconds = (long) loads * (rounds + 1) * (seconds + OVERHEAD_SECONDS);
                 System.out.printf(
                         "%d loads, %d rounds of %d s and a warm-up: at most about %d min%n",
-                        loads, rounds, seconds, all / 60 + 1);
+                        loads, rounds, seconds, totalSeconds / 60 + 1);
             }
-            for (Scenario scenario : chosen) {
-                scenario.run(brokers, new Scenario.Plan(seconds, rounds, backlog, delayed, spread));
+            for (AmqpScenario scenario : selected) {
+                scenario.run(brokers, new AmqpScenario.Plan(seconds, rounds, backlog, delayed, spread));
             }
             return 0;
         }
     }
 
-    private static boolean isOfTheNodeAlone(Scenario scenario) {
-        return scenario instanceof DeepBacklog
-                || scenario instanceof Trickle
-                || scenario instanceof Delayed;
+    private static boolean isMainstayOnly(AmqpScenario scenario) {
+        return scenario instanceof DeepBacklogScenario
+                || scenario instanceof TrickleScenario
+                || scenario instanceof DelayedMessageScenario;
     }
 
     /// @return why it cannot be, or nothing
-    private String choose(List<Scenario> chosen) {
+    private String selectScenarios(List<AmqpScenario> selected) {
         if (peerOnly && nodeOnly) {
             return "--peer-only and --node-only exclude each other";
         }
         for (String shape : shapes) {
-            if (Shape.matching(shape).isEmpty()) {
+            if (AmqpLoadShape.matching(shape).isEmpty()) {
                 return "there is no shape '" + shape + "'; see --help";
             }
         }
         if (!shapes.isEmpty()) {
-            chosen.add(Steady.of("shapes", floor, shapes.toArray(String[]::new)));
+            selected.add(SteadyLoadScenario.of("shapes", floor, shapes.toArray(String[]::new)));
             if (only.isEmpty()) {
                 return "";
             }
         }
         TreeSet<String> unknown = new TreeSet<>(only);
-        for (Scenario scenario : scenarios()) {
+        for (AmqpScenario scenario : scenarios()) {
             unknown.remove(scenario.name());
-            boolean byDefault = !OTHERS.contains(scenario.name());
+            boolean byDefault = !OPTIONAL_SCENARIOS.contains(scenario.name());
             if (only.contains(scenario.name()) || only.isEmpty() && byDefault) {
-                chosen.add(scenario);
+                selected.add(scenario);
             }
         }
         return unknown.isEmpty() ? "" : "there are no scenarios " + unknown + "; see --help";
     }
 
-    private List<Scenario> scenarios() {
+    private List<AmqpScenario> scenarios() {
         return List.of(
-                Steady.of("confirm", floor, "1KiB/q1/*/p100", "1KiB/q1/w100/p1"),
-                Steady.of(
+                SteadyLoadScenario.of("confirm", floor, "1KiB/q1/*/p100", "1KiB/q1/w100/p1"),
+                SteadyLoadScenario.of(
                         "sizes",
                         floor,
                         "16B/q1/w1000/p100",
                         "64KiB/q1/w1/p100",
                         "64KiB/q1/w100/p100",
                         "1KiB/q10/w100/p100"),
-                Steady.of("fanout", floor, "1KiB/fanout/w100/p100"),
-                new PublishOnly(),
-                new Backlog("consume", 1_024, 10_000),
-                new HalfLoad(rate),
-                new Backlog("backlog", 100, 0),
-                new DeepBacklog(),
-                new Trickle(),
-                new Delayed());
+                SteadyLoadScenario.of("fanout", floor, "1KiB/fanout/w100/p100"),
+                new PublishOnlyScenario(),
+                new BacklogScenario("consume", 1_024, 10_000),
+                new AmqpLatencyScenario(rate),
+                new BacklogScenario("backlog", 100, 0),
+                new DeepBacklogScenario(),
+                new TrickleScenario(),
+                new DelayedMessageScenario());
     }
 }

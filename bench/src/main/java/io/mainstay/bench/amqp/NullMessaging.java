@@ -48,8 +48,8 @@ final class NullMessaging implements Messaging, Topology, ClientConnections {
     }
 
     NullQueue queue(QueueView view) {
-        NullQueue known = queues.get(view.id());
-        return known == null ? queues.computeIfAbsent(view.id(), id -> new NullQueue(view)) : known;
+        NullQueue existing = queues.get(view.id());
+        return existing == null ? queues.computeIfAbsent(view.id(), id -> new NullQueue(view)) : existing;
     }
 
     @Override
@@ -109,7 +109,7 @@ final class NullMessaging implements Messaging, Topology, ClientConnections {
 
     @Override
     public QueueSession openSession(Executor executor, String name) {
-        return new NullSession(this, executor);
+        return new NullQueueSession(this, executor);
     }
 
     @Override

@@ -57,7 +57,7 @@ final class NullQueue {
                 () -> {
                     listener.onSubscribed(consumer);
                     consumers.add(consumer);
-                    consumer.give();
+                    consumer.dispatch();
                 });
         return consumer;
     }
@@ -67,7 +67,7 @@ final class NullQueue {
         private final ConsumerSpec spec;
         private final DeliveryListener listener;
         private final Executor loop;
-        private final AtomicBoolean woken = new AtomicBoolean();
+        private final AtomicBoolean dispatchScheduled = new AtomicBoolean();
         private long delivered;
         private long settled;
 
@@ -78,14 +78,14 @@ final class NullQueue {
         }
 
         void wake() {
-            if (!woken.get() && woken.compareAndSet(false, true)) {
-                loop.execute(this::give);
+            if (!dispatchScheduled.get() && dispatchScheduled.compareAndSet(false, true)) {
+                loop.execute(this::dispatch);
             }
         }
 
-        private void give() {
-            woken.set(false);
-            boolean any = false;
+        private void dispatch() {
+            dispatchScheduled.set(false);
+            boolean deliveredAny = false;
             DeliveryWindow window = spec.window();
             while (spec.prefetch() == 0 || delivered - settled < spec.prefetch()) {
                 StoredMessage next = peek();
@@ -101,9 +101,9 @@ final class NullQueue {
                 }
                 listener.onDelivery(this, new Delivery(delivered++, false, 0, taken));
                 settled += spec.autoAck() ? 1 : 0;
-                any = true;
+                deliveredAny = true;
             }
-            if (any) {
+            if (deliveredAny) {
                 listener.onDeliveryBatchEnd();
             }
         }

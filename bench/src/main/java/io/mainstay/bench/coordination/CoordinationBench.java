@@ -1,7 +1,7 @@
 package io.mainstay.bench.coordination;
 
-import io.mainstay.bench.changes.ZooKeeperServer;
-import io.mainstay.bench.process.Medians;
+import io.mainstay.bench.changes.StandaloneZooKeeperLauncher;
+import io.mainstay.bench.process.RoundMedians;
 import io.mainstay.bench.process.ServerProcess;
 
 import picocli.CommandLine.Command;
@@ -23,10 +23,10 @@ import java.util.stream.Stream;
         mixinStandardHelpOptions = true)
 public final class CoordinationBench implements Callable<Integer> {
 
-    private static final List<String> CHANGES = List.of("create", "set", "get");
+    private static final List<String> OPERATIONS = List.of("create", "set", "get");
 
     /// Long enough for a snapshot of each server.
-    private static final int LARGE_SECONDS = 45;
+    private static final int LARGE_TREE_SECONDS = 45;
 
     @Option(names = "--java", required = true, hidden = true)
     private String java = "";
@@ -64,7 +64,7 @@ public final class CoordinationBench implements Callable<Integer> {
             names = "--bytes",
             description =
                     "of a znode's data; 60,000 at most with --bare (default: ${DEFAULT-VALUE})")
-    private int bytes = Load.USUAL_BYTES;
+    private int bytes = ZnodeLoad.DEFAULT_BYTES;
 
     @Option(
             names = "--bare",
@@ -77,7 +77,7 @@ public final class CoordinationBench implements Callable<Integer> {
             split = ",",
             description =
                     "create, set, get; watchers: a change that many are told of; locks: Curator's; large: a tree of very many znodes; leader: three servers, one is killed (default: the first three)")
-    private List<String> only = CHANGES;
+    private List<String> only = OPERATIONS;
 
     @Option(
             names = "--watchers",
@@ -90,64 +90,64 @@ public final class CoordinationBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Path work = Files.createTempDirectory("mainstay-bench");
+        Path workDirectory = Files.createTempDirectory("mainstay-bench");
         List<ServerProcess> servers = new ArrayList<>();
         try {
-            System.out.println("starting the servers; their logs: " + work);
-            if (only.stream().anyMatch(what -> !what.equals("leader"))) {
-                servers.add(node(work));
-                Path data = Files.createDirectories(work.resolve("zookeeper"));
-                servers.add(peer("ZooKeeper", ZooKeeperServer.class, data));
-                alone(servers, work);
+            System.out.println("starting the servers; their logs: " + workDirectory);
+            if (only.stream().anyMatch(operation -> !operation.equals("leader"))) {
+                servers.add(startNode(workDirectory));
+                Path data = Files.createDirectories(workDirectory.resolve("zookeeper"));
+                servers.add(startPeer("ZooKeeper", StandaloneZooKeeperLauncher.class, data));
+                runStandalone(servers, workDirectory);
             }
         } finally {
             servers.forEach(ServerProcess::close);
         }
         if (only.contains("leader")) {
-            three(work);
+            runEnsembles(workDirectory);
         }
         return 0;
     }
 
-    private void alone(List<ServerProcess> servers, Path work) throws Exception {
+    private void runStandalone(List<ServerProcess> servers, Path workDirectory) throws Exception {
         for (ServerProcess server : servers) {
-            Line.awaitSession(server.port());
+            RawZooKeeperClient.awaitSession(server.port());
             // Compiled code is what is compared.
-            new Load("create", 4, 32, 2 * seconds).run(server.port());
-            new Load("get", 4, 32, seconds).run(server.port());
+            new ZnodeLoad("create", 4, 32, 2 * seconds).run(server.port());
+            new ZnodeLoad("get", 4, 32, seconds).run(server.port());
         }
-        List<String> changes = CHANGES.stream().filter(only::contains).toList();
-        if (!changes.isEmpty() && bare) {
-            try (ServerProcess floor = peer("bare", BareServer.class, work.resolve("bare"))) {
-                changes(Stream.concat(servers.stream(), Stream.of(floor)).toList(), changes);
+        List<String> operations = OPERATIONS.stream().filter(only::contains).toList();
+        if (!operations.isEmpty() && bare) {
+            try (ServerProcess floor = startPeer("bare", SyncOnlyServer.class, workDirectory.resolve("bare"))) {
+                runOperations(Stream.concat(servers.stream(), Stream.of(floor)).toList(), operations);
             }
-        } else if (!changes.isEmpty()) {
-            changes(servers, changes);
+        } else if (!operations.isEmpty()) {
+            runOperations(servers, operations);
         }
         if (only.contains("watchers")) {
-            new WatchFanOut(watchers, rounds).run(servers);
+            new WatchFanOutScenario(watchers, rounds).run(servers);
         }
         if (only.contains("locks")) {
-            new LockHandOvers(clients, seconds, rounds).run(servers);
+            new LockContentionScenario(clients, seconds, rounds).run(servers);
         }
         if (only.contains("large")) {
-            new LargeTree(java, znodes, LARGE_SECONDS).run(servers);
+            new LargeTreeScenario(java, znodes, LARGE_TREE_SECONDS).run(servers);
         }
     }
 
-    private void three(Path work) throws Exception {
+    private void runEnsembles(Path workDirectory) throws Exception {
         System.out.printf("%nthree servers%n");
-        try (Ensemble nodes = Ensemble.ofNodes(java, serverClasspath, work);
-                Ensemble zooKeepers = new ZooKeeperEnsemble(java, benchClasspath, work)) {
-            new ThreeServers(seconds, warmUp, rounds).run(List.of(nodes, zooKeepers));
+        try (BenchEnsemble nodes = BenchEnsemble.ofNodes(java, serverClasspath, workDirectory);
+                BenchEnsemble zooKeepers = new ApacheZooKeeperEnsemble(java, benchClasspath, workDirectory)) {
+            new EnsembleThroughputScenario(seconds, warmUp, rounds).run(List.of(nodes, zooKeepers));
             for (int round = 0; round < rounds; round++) {
-                LeaderLoss.run(nodes);
-                LeaderLoss.run(zooKeepers);
+                ZooKeeperFailoverScenario.run(nodes);
+                ZooKeeperFailoverScenario.run(zooKeepers);
             }
         }
     }
 
-    private void changes(List<ServerProcess> servers, List<String> changes) throws Exception {
+    private void runOperations(List<ServerProcess> servers, List<String> operations) throws Exception {
         System.out.printf(
                 "%-7s %7s %6s  %-9s %9s %12s %8s %8s %8s%n",
                 "what",
@@ -159,17 +159,17 @@ public final class CoordinationBench implements Callable<Integer> {
                 "p50 us",
                 "p99 us",
                 "p99.9 us");
-        Medians medians = new Medians();
-        for (String what : changes) {
+        RoundMedians medians = new RoundMedians();
+        for (String operation : operations) {
             for (int count : clients) {
                 for (int window : windows) {
                     for (ServerProcess server : servers) {
                         // Compiled code is what is compared, and each case has some of its own.
-                        new Load(what, count, window, warmUp, bytes).run(server.port());
+                        new ZnodeLoad(operation, count, window, warmUp, bytes).run(server.port());
                     }
                     for (int round = 0; round < rounds; round++) {
                         for (ServerProcess server : servers) {
-                            measure(server, new Load(what, count, window, seconds, bytes), medians);
+                            measure(server, new ZnodeLoad(operation, count, window, seconds, bytes), medians);
                         }
                     }
                 }
@@ -178,42 +178,42 @@ public final class CoordinationBench implements Callable<Integer> {
         medians.print("CPU us each");
     }
 
-    private ServerProcess node(Path work) throws IOException, InterruptedException {
-        return ServerProcess.node(
+    private ServerProcess startNode(Path workDirectory) throws IOException, InterruptedException {
+        return ServerProcess.startNode(
                 java,
                 serverClasspath,
-                work,
+                workDirectory,
                 "zookeeper",
                 "zookeeper.max-connections-per-address=100000");
     }
 
     /// @param main takes a port and `data`; its log lies beside that
-    private ServerProcess peer(String name, Class<?> main, Path data)
+    private ServerProcess startPeer(String name, Class<?> main, Path data)
             throws IOException, InterruptedException {
         int port = ServerProcess.freePort();
-        List<String> command = ServerProcess.jvm(java, benchClasspath);
+        List<String> command = ServerProcess.jvmCommand(java, benchClasspath);
         command.addAll(List.of(main.getName(), Integer.toString(port), data.toString()));
-        return ServerProcess.started(name, command, port, Path.of(data + ".log"));
+        return ServerProcess.start(name, command, port, Path.of(data + ".log"));
     }
 
-    private static void measure(ServerProcess server, Load load, Medians medians) throws Exception {
+    private static void measure(ServerProcess server, ZnodeLoad load, RoundMedians medians) throws Exception {
         double before = server.cpuSeconds();
-        Load.Result result = load.run(server.port());
-        double each = (server.cpuSeconds() - before) * 1e6 / result.requests();
+        ZnodeLoad.Result result = load.run(server.port());
+        double cpuMicrosPerRequest = (server.cpuSeconds() - before) * 1e6 / result.requests();
         medians.add(
-                "%s, %d x %d".formatted(load.what(), load.clients(), load.window()),
+                "%s, %d x %d".formatted(load.operation(), load.clients(), load.window()),
                 server.name(),
-                each);
+                cpuMicrosPerRequest);
         System.out.printf(
                 "%-7s %7d %6d  %-9s %,9.0f %12.1f %,8d %,8d %,8d%n",
-                load.what(),
+                load.operation(),
                 load.clients(),
                 load.window(),
                 server.name(),
                 result.requests() / result.seconds(),
-                each,
-                result.at(0.5),
-                result.at(0.99),
-                result.at(0.999));
+                cpuMicrosPerRequest,
+                result.percentile(0.5),
+                result.percentile(0.99),
+                result.percentile(0.999));
     }
 }

@@ -1,6 +1,6 @@
 package io.mainstay.bench.gateway;
 
-import io.mainstay.bench.process.JvmFlags;
+import io.mainstay.bench.process.BenchJvmFlags;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -59,8 +59,8 @@ public final class GatewayBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Path folder = Files.createTempDirectory("gateway-bench");
-        Path service = Files.createDirectory(folder.resolve("service"));
+        Path directory = Files.createTempDirectory("gateway-bench");
+        Path service = Files.createDirectory(directory.resolve("service"));
         Files.write(service.resolve("large"), new byte[64 << 10]);
         Runtime.getRuntime()
                 .addShutdownHook(
@@ -69,39 +69,39 @@ public final class GatewayBench implements Callable<Integer> {
                                         ProcessHandle.current()
                                                 .descendants()
                                                 .forEach(ProcessHandle::destroy)));
-        int port = Proxy.freePort();
-        try (Proxy backend =
-                nginx("service", port, service, Configurations.service(service, port))) {
+        int port = BenchGatewayProcess.freePort();
+        try (BenchGatewayProcess backend =
+                startNginx("service", port, service, GatewayBenchConfigs.upstream(service, port))) {
             for (int count : routes) {
-                measure(folder, backend.port(), count);
+                measure(directory, backend.port(), count);
             }
         }
         return 0;
     }
 
-    private static Proxy nginx(String name, int port, Path folder, String configuration)
+    private static BenchGatewayProcess startNginx(String name, int port, Path directory, String configuration)
             throws IOException, InterruptedException {
-        Path file = folder.resolve("nginx.conf");
+        Path file = directory.resolve("nginx.conf");
         Files.writeString(file, configuration);
-        return Proxy.start(
-                name, port, folder.resolve("log"), List.of("nginx", "-c", file.toString()));
+        return BenchGatewayProcess.start(
+                name, port, directory.resolve("log"), List.of("nginx", "-c", file.toString()));
     }
 
-    private static Proxy haproxy(Path folder, int service, int routes)
+    private static BenchGatewayProcess startHaproxy(Path directory, int service, int routes)
             throws IOException, InterruptedException {
-        int port = Proxy.freePort();
-        Path prefixes = folder.resolve("prefixes");
-        Files.writeString(prefixes, Configurations.prefixes(routes));
-        Path file = folder.resolve("haproxy.cfg");
-        Files.writeString(file, Configurations.haproxy(port, service, prefixes));
-        return Proxy.start(
+        int port = BenchGatewayProcess.freePort();
+        Path prefixes = directory.resolve("prefixes");
+        Files.writeString(prefixes, GatewayBenchConfigs.prefixes(routes));
+        Path file = directory.resolve("haproxy.cfg");
+        Files.writeString(file, GatewayBenchConfigs.haproxy(port, service, prefixes));
+        return BenchGatewayProcess.start(
                 "HAProxy",
                 port,
-                folder.resolve("haproxy.log"),
+                directory.resolve("haproxy.log"),
                 List.of("haproxy", "-db", "-f", file.toString()));
     }
 
-    private List<String> jvm(String classpath, String main) {
+    private List<String> jvmCommand(String classpath, String main) {
         List<String> command =
                 new ArrayList<>(
                         List.of(
@@ -113,48 +113,48 @@ public final class GatewayBench implements Callable<Integer> {
                                 "-cp",
                                 classpath,
                                 main));
-        command.addAll(1, JvmFlags.ofAll());
+        command.addAll(1, BenchJvmFlags.forAllServers());
         return command;
     }
 
-    private void measure(Path folder, int service, int count) throws Exception {
-        Path own = Files.createDirectory(folder.resolve("routes-" + count));
-        Path file = own.resolve("routes.yml");
-        Files.writeString(file, Configurations.routes(service, count));
-        List<Proxy> proxies = new ArrayList<>();
+    private void measure(Path directory, int service, int count) throws Exception {
+        Path runDirectory = Files.createDirectory(directory.resolve("routes-" + count));
+        Path file = runDirectory.resolve("routes.yml");
+        Files.writeString(file, GatewayBenchConfigs.springRoutes(service, count));
+        List<BenchGatewayProcess> proxies = new ArrayList<>();
         try {
-            int first = Proxy.freePort();
+            int nginxPort = BenchGatewayProcess.freePort();
             proxies.add(
-                    nginx("nginx", first, own, Configurations.nginx(own, first, service, count)));
-            proxies.add(haproxy(own, service, count));
-            proxies.add(node(own, file));
+                    startNginx("nginx", nginxPort, runDirectory, GatewayBenchConfigs.nginx(runDirectory, nginxPort, service, count)));
+            proxies.add(startHaproxy(runDirectory, service, count));
+            proxies.add(startNode(runDirectory, file));
             if (!withoutPeer) {
-                proxies.add(peer(own, file));
+                proxies.add(startSpringGateway(runDirectory, file));
             }
-            for (Proxy proxy : proxies) {
-                load(proxy, "/x", warmUp);
+            for (BenchGatewayProcess proxy : proxies) {
+                runWrk(proxy, "/x", warmUp);
             }
             System.out.printf("%n%,d route(s)%n", count);
             for (String path : count == 1 ? List.of("/x", "/large") : List.of("/x")) {
                 for (int round = 0; round < rounds; round++) {
-                    for (Proxy proxy : proxies) {
+                    for (BenchGatewayProcess proxy : proxies) {
                         double before = proxy.cpuSeconds();
-                        String said = load(proxy, path, seconds);
-                        tell(proxy, path, proxy.cpuSeconds() - before, said);
+                        String output = runWrk(proxy, path, seconds);
+                        printResult(proxy, path, proxy.cpuSeconds() - before, output);
                     }
                 }
             }
         } finally {
-            proxies.forEach(Proxy::close);
+            proxies.forEach(BenchGatewayProcess::close);
         }
     }
 
-    private Proxy node(Path folder, Path routes) throws IOException, InterruptedException {
-        int port = Proxy.freePort();
-        List<String> command = jvm(serverClasspath, "io.mainstay.server.Main");
-        command.addAll(1, JvmFlags.ofNode());
-        command.addAll(List.of("start", "--data", folder.resolve("data").toString()));
-        for (String head :
+    private BenchGatewayProcess startNode(Path directory, Path routes) throws IOException, InterruptedException {
+        int port = BenchGatewayProcess.freePort();
+        List<String> command = jvmCommand(serverClasspath, "io.mainstay.server.Main");
+        command.addAll(1, BenchJvmFlags.forNode());
+        command.addAll(List.of("start", "--data", directory.resolve("data").toString()));
+        for (String listener :
                 List.of(
                         "http",
                         "eureka",
@@ -164,21 +164,21 @@ public final class GatewayBench implements Callable<Integer> {
                         "rabbitmq-metrics",
                         "zookeeper",
                         "gateway-tls")) {
-            command.addAll(List.of("-X", head + ".port=0"));
+            command.addAll(List.of("-X", listener + ".port=0"));
         }
         command.addAll(List.of("-X", "gateway.port=" + port, "-X", "gateway.config=" + routes));
-        return Proxy.start("Mainstay", port, folder.resolve("node.log"), command);
+        return BenchGatewayProcess.start("Mainstay", port, directory.resolve("node.log"), command);
     }
 
-    private Proxy peer(Path folder, Path routes) throws IOException, InterruptedException {
-        int port = Proxy.freePort();
-        List<String> command = jvm(peerClasspath, "io.mainstay.peer.gateway.GatewayPeer");
+    private BenchGatewayProcess startSpringGateway(Path directory, Path routes) throws IOException, InterruptedException {
+        int port = BenchGatewayProcess.freePort();
+        List<String> command = jvmCommand(peerClasspath, "io.mainstay.peer.gateway.GatewayPeer");
         command.add("--server.port=" + port);
         command.add("--spring.config.additional-location=file:" + routes);
-        return Proxy.start("Spring Cloud Gateway", port, folder.resolve("peer.log"), command);
+        return BenchGatewayProcess.start("Spring Cloud Gateway", port, directory.resolve("peer.log"), command);
     }
 
-    private static String load(Proxy proxy, String path, int seconds)
+    private static String runWrk(BenchGatewayProcess proxy, String path, int seconds)
             throws IOException, InterruptedException {
         Process wrk =
                 new ProcessBuilder(
@@ -190,13 +190,13 @@ public final class GatewayBench implements Callable<Integer> {
                                 "http://127.0.0.1:" + proxy.port() + path)
                         .redirectErrorStream(true)
                         .start();
-        String said = new String(wrk.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(wrk.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         wrk.waitFor();
-        return said;
+        return output;
     }
 
-    private void tell(Proxy proxy, String path, double cpuSeconds, String said) {
-        Matcher requests = REQUESTS.matcher(said);
+    private void printResult(BenchGatewayProcess proxy, String path, double cpuSeconds, String output) {
+        Matcher requests = REQUESTS.matcher(output);
         long count = requests.find() ? Long.parseLong(requests.group(1)) : 0;
         StringBuilder line = new StringBuilder();
         line.append(
@@ -207,11 +207,11 @@ public final class GatewayBench implements Callable<Integer> {
                         path,
                         count == 0 ? Double.NaN : cpuSeconds * 1e6 / count,
                         count / seconds));
-        Matcher latency = LATENCY.matcher(said);
+        Matcher latency = LATENCY.matcher(output);
         while (latency.find()) {
             line.append(", p").append(latency.group(1)).append(' ').append(latency.group(2));
         }
-        Matcher failed = FAILED.matcher(said);
+        Matcher failed = FAILED.matcher(output);
         while (failed.find()) {
             line.append("; ").append(failed.group().strip());
         }

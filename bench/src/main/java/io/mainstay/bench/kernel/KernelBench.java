@@ -53,47 +53,47 @@ public final class KernelBench implements Callable<Integer> {
             description = "three voters in this process over loopback (default: ${DEFAULT-VALUE})")
     private boolean voters = true;
 
-    private record Shape(String name, int payloadBytes, int inFlight, int groups) {}
+    private record CommandShape(String name, int payloadBytes, int inFlight, int groups) {}
 
-    private static final List<Shape> SHAPES =
+    private static final List<CommandShape> SHAPES =
             List.of(
-                    new Shape("64 KiB x 32", 64 * KIB, 32, 1),
-                    new Shape("1 KiB x 1", KIB, 1, 1),
-                    new Shape("1 KiB x 64", KIB, 64, 1),
-                    new Shape("1 KiB x 1,024", KIB, 1_024, 1),
-                    new Shape("1 KiB x 1,024, 8 groups", KIB, 1_024, 8));
+                    new CommandShape("64 KiB x 32", 64 * KIB, 32, 1),
+                    new CommandShape("1 KiB x 1", KIB, 1, 1),
+                    new CommandShape("1 KiB x 64", KIB, 64, 1),
+                    new CommandShape("1 KiB x 1,024", KIB, 1_024, 1),
+                    new CommandShape("1 KiB x 1,024, 8 groups", KIB, 1_024, 8));
 
     @Override
     public Integer call() throws Exception {
-        Path work = Files.createTempDirectory(directory, "mainstay-bench");
+        Path workDirectory = Files.createTempDirectory(directory, "mainstay-bench");
         try {
-            try (RawDisk raw = new RawDisk(work.resolve("raw"));
-                    Kernel kernel = new Kernel(work.resolve("data"), 64L << 20)) {
+            try (RawDiskBaseline raw = new RawDiskBaseline(workDirectory.resolve("raw"));
+                    SingleVoterKernel kernel = new SingleVoterKernel(workDirectory.resolve("data"), 64L << 20)) {
                 System.out.printf(
                         "standalone and idle: %.2f %% of a core%n",
-                        100 * Kernel.idleCores(TimeUnit.SECONDS.toNanos(seconds)));
-                warm(kernel);
-                throughput(raw, kernel);
+                        100 * SingleVoterKernel.idleCores(TimeUnit.SECONDS.toNanos(seconds)));
+                warmUp(kernel);
+                measureThroughput(raw, kernel);
             }
             if (voters) {
-                threeVoters(work.resolve("voters"));
+                measureThreeVoters(workDirectory.resolve("voters"));
             }
             if (startMib > 0) {
-                start(work.resolve("start"));
+                measureStartup(workDirectory.resolve("start"));
             }
             return 0;
         } finally {
-            delete(work);
+            deleteRecursively(workDirectory);
         }
     }
 
-    private static void warm(Kernel kernel) throws InterruptedException {
+    private static void warmUp(SingleVoterKernel kernel) throws InterruptedException {
         System.out.println("warming");
         kernel.run(KIB, 1_024, 8, TimeUnit.SECONDS.toNanos(5), new Histogram(3));
         kernel.run(64 * KIB, 32, 1, TimeUnit.SECONDS.toNanos(2), new Histogram(3));
     }
 
-    private void throughput(RawDisk raw, Kernel kernel) throws IOException, InterruptedException {
+    private void measureThroughput(RawDiskBaseline raw, SingleVoterKernel kernel) throws IOException, InterruptedException {
         long nanos = TimeUnit.SECONDS.toNanos(seconds);
         System.out.printf(
                 "%-24s %9s %10s %9s %8s %9s %9s %14s%n",
@@ -105,20 +105,20 @@ public final class KernelBench implements Callable<Integer> {
                 "p50 ms",
                 "p99 ms",
                 "CPU-s/million");
-        for (Shape shape : SHAPES) {
+        for (CommandShape shape : SHAPES) {
             if (!shape.name.contains(only)) {
                 continue;
             }
-            double[] share = new double[rounds];
+            double[] fractionOfRaw = new double[rounds];
             double[] cpu = new double[rounds];
             for (int round = 0; round < rounds; round++) {
-                Rate ceiling =
+                ThroughputResult ceiling =
                         raw.run(shape.payloadBytes * shape.inFlight, shape.payloadBytes, nanos);
                 Histogram latency = new Histogram(3);
-                Rate rate =
+                ThroughputResult rate =
                         kernel.run(
                                 shape.payloadBytes, shape.inFlight, shape.groups, nanos, latency);
-                share[round] = rate.megabytesPerSecond() / ceiling.megabytesPerSecond();
+                fractionOfRaw[round] = rate.megabytesPerSecond() / ceiling.megabytesPerSecond();
                 cpu[round] = rate.cpuSecondsPerMillion();
                 System.out.printf(
                         "%-24s %9.1f %,10.0f %9.1f %6.0f %% %9.2f %9.2f %14.2f%n",
@@ -126,29 +126,29 @@ public final class KernelBench implements Callable<Integer> {
                         ceiling.megabytesPerSecond(),
                         rate.perSecond(),
                         rate.megabytesPerSecond(),
-                        100 * share[round],
+                        100 * fractionOfRaw[round],
                         latency.getValueAtPercentile(50) / 1e6,
                         latency.getValueAtPercentile(99) / 1e6,
                         cpu[round]);
             }
             System.out.printf(
                     "%-24s median: %.0f %% of raw, %.2f CPU-s per million%n",
-                    shape.name, 100 * median(share), median(cpu));
+                    shape.name, 100 * median(fractionOfRaw), median(cpu));
         }
     }
 
     /// Three journals on one disk: three times the syncs of one voter.
-    private void threeVoters(Path data) throws IOException, InterruptedException {
-        try (ThreeVoters three = new ThreeVoters(data)) {
-            three.run(KIB, 1_024, TimeUnit.SECONDS.toNanos(5), new Histogram(3));
+    private void measureThreeVoters(Path data) throws IOException, InterruptedException {
+        try (ThreeVoterCluster cluster = new ThreeVoterCluster(data)) {
+            cluster.run(KIB, 1_024, TimeUnit.SECONDS.toNanos(5), new Histogram(3));
             System.out.printf(
                     "%-24s %10s %9s %9s %14s%n",
                     "three voters", "commands/s", "p50 ms", "p99 ms", "CPU-s/million");
             for (int inFlight : new int[] {1, 64, 1_024}) {
                 for (int round = 0; round < rounds; round++) {
                     Histogram latency = new Histogram(3);
-                    Rate rate =
-                            three.run(KIB, inFlight, TimeUnit.SECONDS.toNanos(seconds), latency);
+                    ThroughputResult rate =
+                            cluster.run(KIB, inFlight, TimeUnit.SECONDS.toNanos(seconds), latency);
                     System.out.printf(
                             "%-24s %,10.0f %9.2f %9.2f %14.2f%n",
                             "1 KiB x %,d".formatted(inFlight),
@@ -161,25 +161,25 @@ public final class KernelBench implements Callable<Integer> {
         }
     }
 
-    private void start(Path data) throws IOException, InterruptedException {
-        try (Kernel kernel = new Kernel(data, Long.MAX_VALUE)) {
+    private void measureStartup(Path data) throws IOException, InterruptedException {
+        try (SingleVoterKernel kernel = new SingleVoterKernel(data, Long.MAX_VALUE)) {
             while (kernel.journalBytes() < (long) startMib << 20) {
                 kernel.run(KIB, 1_024, 1, TimeUnit.MILLISECONDS.toNanos(200), new Histogram(3));
             }
         }
-        long begin = System.nanoTime();
-        double cpu = Rate.processCpuSeconds();
-        try (Kernel kernel = new Kernel(data, Long.MAX_VALUE)) {
+        long startNanos = System.nanoTime();
+        double cpu = ThroughputResult.processCpuSeconds();
+        try (SingleVoterKernel kernel = new SingleVoterKernel(data, Long.MAX_VALUE)) {
             System.out.printf(
                     "start from %,d MiB of log without a snapshot: %.2f s, %.2f CPU-s%n",
                     kernel.journalBytes() >> 20,
-                    (System.nanoTime() - begin) / 1e9,
-                    Rate.processCpuSeconds() - cpu);
+                    (System.nanoTime() - startNanos) / 1e9,
+                    ThroughputResult.processCpuSeconds() - cpu);
         }
     }
 
-    private static void delete(Path work) throws IOException {
-        try (Stream<Path> paths = Files.walk(work)) {
+    private static void deleteRecursively(Path workDirectory) throws IOException {
+        try (Stream<Path> paths = Files.walk(workDirectory)) {
             for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }

@@ -1,7 +1,7 @@
 package io.mainstay.bench.log;
 
-import io.mainstay.bench.log.TopicClient.Done;
-import io.mainstay.bench.process.Medians;
+import io.mainstay.bench.log.KafkaLoadClient.LoadResult;
+import io.mainstay.bench.process.RoundMedians;
 import io.mainstay.bench.process.ServerProcess;
 
 import picocli.CommandLine.Command;
@@ -26,16 +26,16 @@ import java.util.stream.Stream;
 public final class KafkaBench implements Callable<Integer> {
 
     /// `batch.size` of Kafka's producer.
-    private static final int USUAL_BATCH = 16_384;
+    private static final int DEFAULT_BATCH_BYTES = 16_384;
 
-    private static final int LARGE_BATCH = 262_144;
+    private static final int LARGE_BATCH_BYTES = 262_144;
     private static final int RECORD_BYTES = 1_024;
 
     /// Its rates print as NaN.
-    private static final Done NOT_MEASURED = new Done(0, 0, 0, 0);
+    private static final LoadResult NOT_MEASURED = new LoadResult(0, 0, 0, 0);
 
     /// Of one topic: a Kafka broker makes no more of them at a time.
-    private static final int MOST_PARTITIONS = 2_000;
+    private static final int MAX_PARTITIONS = 2_000;
 
     @Option(names = "--java", required = true, hidden = true)
     private String java = "";
@@ -80,7 +80,7 @@ public final class KafkaBench implements Callable<Integer> {
     private int catchUpMib = 1_024;
 
     @Option(names = "--many", description = "very many partitions (default: ${DEFAULT-VALUE})")
-    private int many = 10_000;
+    private int manyPartitionCount = 10_000;
 
     @Option(names = "--short", description = "all of it, small, in about two minutes")
     private boolean isShort;
@@ -104,7 +104,7 @@ public final class KafkaBench implements Callable<Integer> {
                     "lib/mainstay-server-VERSION.jar of another release, to measure beside this one")
     private String baseline = "";
 
-    private int topics;
+    private int topicCounter;
 
     @Override
     public Integer call() throws Exception {
@@ -113,58 +113,58 @@ public final class KafkaBench implements Callable<Integer> {
             seconds = 3;
             warmUp = 4;
             catchUpMib = 128;
-            many = 1_000;
+            manyPartitionCount = 1_000;
         }
-        Path work = Files.createTempDirectory("mainstay-bench");
-        List<Servers> servers = new ArrayList<>();
+        Path workDirectory = Files.createTempDirectory("mainstay-bench");
+        List<BenchServerSet> servers = new ArrayList<>();
         int count = cluster ? 3 : 1;
         try {
-            System.out.println("starting the servers; their logs: " + work);
-            servers.add(Servers.nodes(java, serverClasspath, work, count));
+            System.out.println("starting the servers; their logs: " + workDirectory);
+            servers.add(BenchServerSet.startNodes(java, serverClasspath, workDirectory, count));
             if (!baseline.isEmpty()) {
-                Servers other = Servers.nodes(java, baseline, work.resolve("baseline"), count);
-                servers.add(new Servers("baseline", other.members()));
+                BenchServerSet other = BenchServerSet.startNodes(java, baseline, workDirectory.resolve("baseline"), count);
+                servers.add(new BenchServerSet("baseline", other.members()));
             }
             if (!nodeOnly) {
-                servers.add(KafkaBroker.start(java, peerClasspath, work, count, false));
+                servers.add(KafkaBrokerLauncher.start(java, peerClasspath, workDirectory, count, false));
             }
             if (!nodeOnly && !noFlushing) {
-                servers.add(KafkaBroker.start(java, peerClasspath, work, count, true));
+                servers.add(KafkaBrokerLauncher.start(java, peerClasspath, workDirectory, count, true));
             }
-            List<TopicClient> clients = servers.stream().map(TopicClient::new).toList();
-            for (TopicClient client : clients) {
+            List<KafkaLoadClient> clients = servers.stream().map(KafkaLoadClient::new).toList();
+            for (KafkaLoadClient client : clients) {
                 if (cluster) {
                     client.awaitReplicas();
                 }
                 warmUp(client);
             }
             if (only.contains("write") || only.contains("both")) {
-                writeAndRead(clients);
+                measureThroughput(clients);
             }
             if (only.contains("catch-up")) {
-                catchUp(clients, work);
+                measureCatchUp(clients, workDirectory);
             }
             if (only.contains("partitions")) {
-                manyPartitions(clients);
+                measureManyPartitions(clients);
             }
             return 0;
         } finally {
-            for (Servers each : servers) {
-                each.stop();
-                for (ServerProcess member : each.members()) {
-                    delete(member.log().resolveSibling("node"));
-                    delete(member.log().resolveSibling("data"));
+            for (BenchServerSet serverSet : servers) {
+                serverSet.stop();
+                for (ServerProcess member : serverSet.members()) {
+                    deleteRecursively(member.log().resolveSibling("node"));
+                    deleteRecursively(member.log().resolveSibling("data"));
                 }
             }
         }
     }
 
     /// Gigabytes of records; logs stay.
-    private static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
+    private static void deleteRecursively(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
             return;
         }
-        try (Stream<Path> paths = Files.walk(folder)) {
+        try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }
@@ -172,89 +172,89 @@ public final class KafkaBench implements Callable<Integer> {
     }
 
     /// Compiled code is what is compared.
-    private void warmUp(TopicClient client) throws Exception {
+    private void warmUp(KafkaLoadClient client) throws Exception {
         for (int size : sizes) {
-            String topic = topic(client, partitions);
-            client.write(topic, partitions, size, warmUp, Long.MAX_VALUE, USUAL_BATCH);
+            String topic = createTopic(client, partitions);
+            client.write(topic, partitions, size, warmUp, Long.MAX_VALUE, DEFAULT_BATCH_BYTES);
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUp) / 2;
             do {
                 client.read(topic, partitions);
             } while (System.nanoTime() < end);
             if (only.contains("both")) {
-                both(client, size, Math.max(1, warmUp / 2));
+                writeWhileReading(client, size, Math.max(1, warmUp / 2));
             }
         }
     }
 
-    private String topic(TopicClient client, int count) throws Exception {
-        String name = "bench-" + ++topics;
-        client.make(name, count);
+    private String createTopic(KafkaLoadClient client, int count) throws Exception {
+        String name = "bench-" + ++topicCounter;
+        client.createTopic(name, count);
         return name;
     }
 
-    private void writeAndRead(List<TopicClient> clients) throws Exception {
+    private void measureThroughput(List<KafkaLoadClient> clients) throws Exception {
         System.out.printf(
                 "%n%-6s %6s  %-16s %12s %9s %17s%n",
                 "what", "bytes", "server", "records/s", "MB/s", "CPU-s per million");
-        Medians medians = new Medians();
+        RoundMedians medians = new RoundMedians();
         for (int size : sizes) {
             for (int round = 0; round < rounds; round++) {
-                for (TopicClient client : clients) {
-                    turn(client, size, medians);
+                for (KafkaLoadClient client : clients) {
+                    runRound(client, size, medians);
                 }
             }
         }
         medians.print("CPU-s per million");
     }
 
-    private void turn(TopicClient client, int size, Medians medians) throws Exception {
+    private void runRound(KafkaLoadClient client, int size, RoundMedians medians) throws Exception {
         if (only.contains("write")) {
-            String topic = topic(client, partitions);
-            Done written =
-                    client.write(topic, partitions, size, seconds, Long.MAX_VALUE, USUAL_BATCH);
-            show("write", size, client, written, medians);
-            show("read", size, client, read(client, topic), medians);
+            String topic = createTopic(client, partitions);
+            LoadResult written =
+                    client.write(topic, partitions, size, seconds, Long.MAX_VALUE, DEFAULT_BATCH_BYTES);
+            printResult("write", size, client, written, medians);
+            printResult("read", size, client, readRepeatedly(client, topic), medians);
         }
         if (only.contains("both")) {
-            show("both", size, client, both(client, size, seconds), medians);
+            printResult("both", size, client, writeWhileReading(client, size, seconds), medians);
         }
     }
 
-    private Done both(TopicClient client, int size, int forSeconds) throws Exception {
-        String topic = topic(client, partitions);
-        return client.writeAndRead(topic, partitions, size, forSeconds, USUAL_BATCH);
+    private LoadResult writeWhileReading(KafkaLoadClient client, int size, int durationSeconds) throws Exception {
+        String topic = createTopic(client, partitions);
+        return client.writeAndRead(topic, partitions, size, durationSeconds, DEFAULT_BATCH_BYTES);
     }
 
     /// From its beginning, again and again for as long as a write takes: one pass is over in a second or two, in which a server still does what follows from the write.
-    private Done read(TopicClient client, String topic) throws IOException {
-        Done all = client.read(topic, partitions);
+    private LoadResult readRepeatedly(KafkaLoadClient client, String topic) throws IOException {
+        LoadResult all = client.read(topic, partitions);
         while (all.seconds() < seconds) {
-            all = all.and(client.read(topic, partitions));
+            all = all.plus(client.read(topic, partitions));
         }
         return all;
     }
 
-    private static void show(
-            String what, int size, TopicClient client, Done done, Medians medians) {
-        double perMillion = done.cpuSeconds() * 1e6 / done.records();
-        medians.add("%s, %,d bytes".formatted(what, size), client.server().name(), perMillion);
+    private static void printResult(
+            String operation, int size, KafkaLoadClient client, LoadResult result, RoundMedians medians) {
+        double perMillion = result.cpuSeconds() * 1e6 / result.records();
+        medians.add("%s, %,d bytes".formatted(operation, size), client.server().name(), perMillion);
         System.out.printf(
                 "%-6s %,6d  %-16s %,12.0f %9.1f %17.2f%n",
-                what,
+                operation,
                 size,
                 client.server().name(),
-                done.records() / done.seconds(),
-                done.bytes() / done.seconds() / 1e6,
+                result.records() / result.seconds(),
+                result.bytes() / result.seconds() / 1e6,
                 perMillion);
     }
 
-    private void catchUp(List<TopicClient> clients, Path work) throws Exception {
+    private void measureCatchUp(List<KafkaLoadClient> clients, Path workDirectory) throws Exception {
         long bytes = (long) catchUpMib << 20;
         System.out.printf(
                 "%na topic of %,d MiB, %,d partitions, batches of %,d bytes%n%-16s %12s %12s %12s %12s %12s %12s%n",
                 catchUpMib,
                 partitions,
-                LARGE_BATCH,
+                LARGE_BATCH_BYTES,
                 "server",
                 "write MB/s",
                 "CPU-s per GB",
@@ -262,16 +262,16 @@ public final class KafkaBench implements Callable<Integer> {
                 "CPU-s per GB",
                 "bare MB/s",
                 "CPU-s per GB");
-        BareReader reader = new BareReader();
-        for (TopicClient client : clients) {
-            String topic = topic(client, partitions);
-            Done written =
+        RawFetchReader reader = new RawFetchReader();
+        for (KafkaLoadClient client : clients) {
+            String topic = createTopic(client, partitions);
+            LoadResult written =
                     client.write(
-                            topic, partitions, RECORD_BYTES, Integer.MAX_VALUE, bytes, LARGE_BATCH);
+                            topic, partitions, RECORD_BYTES, Integer.MAX_VALUE, bytes, LARGE_BATCH_BYTES);
             for (int round = 0; round < rounds; round++) {
-                Done read = read(client, topic);
+                LoadResult read = readRepeatedly(client, topic);
                 // The bare reader asks one server for all partitions.
-                Done bare =
+                LoadResult bare =
                         cluster
                                 ? NOT_MEASURED
                                 : reader.read(
@@ -288,37 +288,37 @@ public final class KafkaBench implements Callable<Integer> {
             }
         }
         System.out.printf(
-                "%-68s %12.1f%n", "the page cache", bytes / PageCache.send(work, bytes) / 1e6);
+                "%-68s %12.1f%n", "the page cache", bytes / PageCacheBaseline.send(workDirectory, bytes) / 1e6);
     }
 
-    private void manyPartitions(List<TopicClient> clients) throws Exception {
+    private void measureManyPartitions(List<KafkaLoadClient> clients) throws Exception {
         System.out.printf(
                 "%na record alone, of 100 bytes, to a consumer that waits for it%n%-16s %12s %12s %12s %9s %9s %12s%n",
                 "server", "partitions", "it reads", "records/s", "p50 ms", "p99 ms", "CPU us each");
-        for (TopicClient client : clients) {
-            List<String> small = List.of(topic(client, partitions));
+        for (KafkaLoadClient client : clients) {
+            List<String> small = List.of(createTopic(client, partitions));
             // Compiled code is what is compared.
-            client.alone(small, partitions, warmUp);
-            lone(client, partitions, small, partitions);
-            int size = Math.min(many, MOST_PARTITIONS);
+            client.measureSingleRecordLatency(small, partitions, warmUp);
+            measureSingleRecord(client, partitions, small, partitions);
+            int size = Math.min(manyPartitionCount, MAX_PARTITIONS);
             List<String> large = new ArrayList<>();
-            for (int made = 0; made < many; made += size) {
-                large.add(topic(client, size));
+            for (int created = 0; created < manyPartitionCount; created += size) {
+                large.add(createTopic(client, size));
             }
-            lone(client, many, large, size);
-            lone(client, many, small, partitions);
+            measureSingleRecord(client, manyPartitionCount, large, size);
+            measureSingleRecord(client, manyPartitionCount, small, partitions);
         }
     }
 
     /// @param there how many partitions the server has
     /// @param size partitions of each of the topics that are used
-    private void lone(TopicClient client, int there, List<String> all, int size) throws Exception {
+    private void measureSingleRecord(KafkaLoadClient client, int totalPartitions, List<String> all, int size) throws Exception {
         double cpu = client.server().cpuSeconds();
-        long[] nanos = client.alone(all, size, seconds);
+        long[] nanos = client.measureSingleRecordLatency(all, size, seconds);
         System.out.printf(
                 "%-16s %,12d %,12d %,12.0f %9.2f %9.2f %,12.0f%n",
                 client.server().name(),
-                there,
+                totalPartitions,
                 all.size() * size,
                 (double) nanos.length / seconds,
                 nanos[nanos.length / 2] / 1e6,

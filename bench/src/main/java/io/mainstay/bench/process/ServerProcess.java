@@ -1,6 +1,6 @@
 package io.mainstay.bench.process;
 
-import io.mainstay.bench.registry.ProcessUse;
+import io.mainstay.bench.registry.ProcessUsage;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,15 +21,15 @@ import java.util.stream.Stream;
 public record ServerProcess(String name, Process process, int port, List<String> command, Path log)
         implements AutoCloseable {
 
-    private static final long READY_SECONDS = 120;
+    private static final long START_TIMEOUT_SECONDS = 120;
     private static final int PROBE_MS = 100;
 
-    private static final List<String> OTHER_HEADS =
+    private static final List<String> OTHER_LISTENERS =
             List.of("eureka", "grpc", "amqp", "rabbitmq", "rabbitmq-metrics", "http");
 
     /// Processor time that it took since its start.
     public double cpuSeconds() throws IOException {
-        return ProcessUse.cpuSeconds(process.pid());
+        return ProcessUsage.cpuSeconds(process.pid());
     }
 
     /// Starts a node that serves one protocol.
@@ -38,21 +38,21 @@ public record ServerProcess(String name, Process process, int port, List<String>
     /// @param work folder for its data and its log
     /// @param settings more of them, `key=value`
     /// @throws IOException if it does not listen within two minutes; with its log
-    public static ServerProcess node(
-            String java, String classpath, Path work, String head, String... settings)
+    public static ServerProcess startNode(
+            String java, String classpath, Path workDirectory, String listener, String... settings)
             throws IOException, InterruptedException {
         int port = freePort();
-        List<String> command = jvm(java, classpath);
-        command.addAll(1, JvmFlags.ofNode());
+        List<String> command = jvmCommand(java, classpath);
+        command.addAll(1, BenchJvmFlags.forNode());
         command.addAll(
                 List.of(
                         "io.mainstay.server.Main",
                         "start",
                         "--data",
-                        work.resolve("node").toString(),
+                        workDirectory.resolve("node").toString(),
                         "-X",
-                        head + ".port=" + port));
-        for (String other : OTHER_HEADS) {
+                        listener + ".port=" + port));
+        for (String other : OTHER_LISTENERS) {
             if (Stream.of(settings).noneMatch(given -> given.startsWith(other + ".port="))) {
                 command.addAll(List.of("-X", other + ".port=0"));
             }
@@ -60,11 +60,11 @@ public record ServerProcess(String name, Process process, int port, List<String>
         for (String setting : settings) {
             command.addAll(List.of("-X", setting));
         }
-        return started("Mainstay", command, port, work.resolve("node.log"));
+        return start("Mainstay", command, port, workDirectory.resolve("node.log"));
     }
 
     /// The beginning of a command that every server of a comparison has.
-    public static List<String> jvm(String java, String classpath) {
+    public static List<String> jvmCommand(String java, String classpath) {
         List<String> command =
                 new ArrayList<>(
                         List.of(
@@ -76,7 +76,7 @@ public record ServerProcess(String name, Process process, int port, List<String>
                                 "--enable-native-access=ALL-UNNAMED",
                                 "-cp",
                                 classpath));
-        command.addAll(1, JvmFlags.ofAll());
+        command.addAll(1, BenchJvmFlags.forAllServers());
         return command;
     }
 
@@ -90,14 +90,14 @@ public record ServerProcess(String name, Process process, int port, List<String>
     ///
     /// @param log what it prints is appended there
     /// @throws IOException if it does not listen within two minutes; with its log
-    public static ServerProcess started(String name, List<String> command, int port, Path log)
+    public static ServerProcess start(String name, List<String> command, int port, Path log)
             throws IOException, InterruptedException {
         Process process =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                         .start();
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_TIMEOUT_SECONDS);
         while (process.isAlive() && System.nanoTime() < deadline) {
             try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 return new ServerProcess(name, process, port, command, log);
@@ -110,9 +110,9 @@ public record ServerProcess(String name, Process process, int port, List<String>
     }
 
     /// The same server with the same data, after a kill.
-    public ServerProcess killedAndStarted() throws IOException, InterruptedException {
+    public ServerProcess killAndRestart() throws IOException, InterruptedException {
         process.destroyForcibly().waitFor();
-        return started(name, command, port, log);
+        return start(name, command, port, log);
     }
 
     @Override

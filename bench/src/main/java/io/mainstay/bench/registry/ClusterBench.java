@@ -1,6 +1,6 @@
 package io.mainstay.bench.registry;
 
-import io.mainstay.bench.amqp.ClusteredQueues;
+import io.mainstay.bench.amqp.ReplicatedQueueComparison;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,12 +23,12 @@ import java.util.concurrent.TimeUnit;
         mixinStandardHelpOptions = true)
 public final class ClusterBench implements Callable<Integer> {
 
-    private static final int SIZE = 3;
+    private static final int CLUSTER_SIZE = 3;
     private static final int CONNECTIONS = 64;
-    private static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /// What servers tell each other after the last answer belongs to the load.
-    private static final long REST_SECONDS = 3;
+    private static final long REPLICATION_WAIT_SECONDS = 3;
 
     private static final long SETTLE_SECONDS = 90;
     private static final String APP = "BENCH";
@@ -49,7 +49,7 @@ public final class ClusterBench implements Callable<Integer> {
     private int instances = 1_000;
 
     @Option(names = "--beats", description = "of each turn (default: ${DEFAULT-VALUE})")
-    private int beats = 60_000;
+    private int heartbeats = 60_000;
 
     @Option(names = "--registrations", description = "of each turn (default: ${DEFAULT-VALUE})")
     private int registrations = 3_000;
@@ -73,68 +73,68 @@ public final class ClusterBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Path work = Files.createTempDirectory("mainstay-bench");
-        System.out.println("starting the servers; their logs: " + work);
-        List<Side> sides = new ArrayList<>();
-        try (ClusterNodes cluster = new ClusterNodes(SIZE, java, serverClasspath, work)) {
-            Target alone =
-                    Target.node(
+        Path workDirectory = Files.createTempDirectory("mainstay-bench");
+        System.out.println("starting the servers; their logs: " + workDirectory);
+        List<RegistryDeployment> deployments = new ArrayList<>();
+        try (MainstayBenchCluster cluster = new MainstayBenchCluster(CLUSTER_SIZE, java, serverClasspath, workDirectory)) {
+            RegistryTarget singleNode =
+                    RegistryTarget.startNode(
                             java,
                             serverClasspath,
-                            Files.createDirectories(work.resolve("alone")),
-                            work.resolve("alone.log"));
-            sides.add(new Side("Mainstay, one node", List.of(alone)));
-            sides.add(new Side("Mainstay, three nodes", cluster.nodes()));
-            if (wanted("idle")) {
-                idle(sides);
+                            Files.createDirectories(workDirectory.resolve("alone")),
+                            workDirectory.resolve("alone.log"));
+            deployments.add(new RegistryDeployment("Mainstay, one node", List.of(singleNode)));
+            deployments.add(new RegistryDeployment("Mainstay, three nodes", cluster.nodes()));
+            if (isSelected("idle")) {
+                measureIdle(deployments);
             }
-            if (wanted("load")) {
-                sides.add(peers(work));
-                load(sides);
+            if (isSelected("load")) {
+                deployments.add(startEurekaPeers(workDirectory));
+                measureLoad(deployments);
             }
-            if (wanted("queues")) {
-                Side three = sides.get(1);
+            if (isSelected("queues")) {
+                RegistryDeployment threeNodes = deployments.get(1);
                 List<Integer> ports = new ArrayList<>();
-                for (int node = 0; node < SIZE; node++) {
+                for (int node = 0; node < CLUSTER_SIZE; node++) {
                     ports.add(cluster.port(node, "amqp"));
                 }
-                new ClusteredQueues(work, rounds, queueSeconds, nodeOnly)
-                        .run(ports, three::cpuSeconds);
+                new ReplicatedQueueComparison(workDirectory, rounds, queueSeconds, nodeOnly)
+                        .run(ports, threeNodes::cpuSeconds);
             }
-            if (wanted("kill")) {
-                NextRegistration.run(cluster, kills);
+            if (isSelected("kill")) {
+                RegistrationFailoverScenario.run(cluster, kills);
             }
             return 0;
-        } catch (Scenario.InvalidRunException e) {
+        } catch (RegistryScenario.InvalidRunException e) {
             System.out.println("this run is void: " + e.getMessage());
             return 1;
         } finally {
-            sides.forEach(Side::close);
+            deployments.forEach(RegistryDeployment::close);
         }
     }
 
-    private boolean wanted(String part) {
-        return only.isEmpty() || only.contains(part);
+    private boolean isSelected(String scenario) {
+        return only.isEmpty() || only.contains(scenario);
     }
 
     /// Each tells the two others of every beat, as its clients' list of URLs asks for.
-    private Side peers(Path work) throws IOException, InterruptedException {
+    private RegistryDeployment startEurekaPeers(Path workDirectory) throws IOException, InterruptedException {
         List<Integer> ports = new ArrayList<>();
-        StringBuilder names = new StringBuilder("127.0.0.1 localhost\n");
+        StringBuilder hostEntries = new StringBuilder("127.0.0.1 localhost\n");
         List<String> urls = new ArrayList<>();
-        for (int i = 1; i <= SIZE; i++) {
+        for (int i = 1; i <= CLUSTER_SIZE; i++) {
             try (ServerSocket socket = new ServerSocket(0)) {
                 ports.add(socket.getLocalPort());
             }
             // A server takes another one for itself if their hosts have one name.
-            names.append("127.0.0.1 peer-").append(i).append(".test\n");
+            hostEntries.append("127.0.0.1 peer-").append(i).append(".test\n");
             urls.add("http://peer-%d.test:%d/eureka/".formatted(i, ports.getLast()));
         }
-        Path hosts = Files.writeString(work.resolve("hosts"), names);
-        List<Target> servers = new ArrayList<>();
-        for (int i = 1; i <= SIZE; i++) {
+        Path hosts = Files.writeString(workDirectory.resolve("hosts"), hostEntries);
+        List<RegistryTarget> servers = new ArrayList<>();
+        for (int i = 1; i <= CLUSTER_SIZE; i++) {
             servers.add(
-                    Target.eureka(
+                    RegistryTarget.startEureka(
                             "peer " + i,
                             java,
                             List.of("-Djdk.net.hosts.file=" + hosts),
@@ -147,26 +147,26 @@ public final class ClusterBench implements Callable<Integer> {
                                     "--eureka.client.fetch-registry=true",
                                     "--eureka.client.service-url.defaultZone="
                                             + String.join(",", urls)),
-                            work.resolve("peer-" + i + ".log")));
+                            workDirectory.resolve("peer-" + i + ".log")));
         }
-        return new Side("Spring Eureka, three peers", servers);
+        return new RegistryDeployment("Spring Eureka, three peers", servers);
     }
 
-    private void idle(List<Side> sides) throws IOException, InterruptedException {
+    private void measureIdle(List<RegistryDeployment> deployments) throws IOException, InterruptedException {
         TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
         System.out.printf("%nnobody asks for anything: percent of a core for each node%n");
-        List<Target> all = sides.stream().flatMap(side -> side.servers().stream()).toList();
+        List<RegistryTarget> all = deployments.stream().flatMap(deployment -> deployment.servers().stream()).toList();
         List<Double> before = new ArrayList<>();
-        for (Target node : all) {
+        for (RegistryTarget node : all) {
             before.add(node.cpuSeconds());
         }
         long start = System.nanoTime();
         TimeUnit.SECONDS.sleep(idleSeconds);
         double seconds = (System.nanoTime() - start) / 1e9;
         int at = 0;
-        for (Side side : sides) {
-            System.out.printf("%-28s", side.name());
-            for (Target node : side.servers()) {
+        for (RegistryDeployment deployment : deployments) {
+            System.out.printf("%-28s", deployment.name());
+            for (RegistryTarget node : deployment.servers()) {
                 double used = node.cpuSeconds() - before.get(at++);
                 System.out.printf(" %6.1f", 100 * used / seconds);
             }
@@ -174,22 +174,22 @@ public final class ClusterBench implements Callable<Integer> {
         }
     }
 
-    private void load(List<Side> sides) throws Exception {
-        double[][] beat = new double[sides.size()][rounds];
-        double[][] registration = new double[sides.size()][rounds];
-        for (int i = 0; i < sides.size(); i++) {
-            register(sides.get(i), APP, instances);
-            beat(sides.get(i));
+    private void measureLoad(List<RegistryDeployment> deployments) throws Exception {
+        double[][] heartbeatRates = new double[deployments.size()][rounds];
+        double[][] registrationRates = new double[deployments.size()][rounds];
+        for (int i = 0; i < deployments.size(); i++) {
+            register(deployments.get(i), APP, instances);
+            sendHeartbeats(deployments.get(i));
         }
         for (int round = 0; round < rounds; round++) {
-            for (int i = 0; i < sides.size(); i++) {
-                Side side = sides.get(i);
-                double start = side.cpuSeconds();
-                long answered = beat(side);
-                double middle = side.cpuSeconds();
-                register(side, "ROUND-" + round, registrations);
-                beat[i][round] = answered / (middle - start);
-                registration[i][round] = registrations / (side.cpuSeconds() - middle);
+            for (int i = 0; i < deployments.size(); i++) {
+                RegistryDeployment deployment = deployments.get(i);
+                double start = deployment.cpuSeconds();
+                long responses = sendHeartbeats(deployment);
+                double middle = deployment.cpuSeconds();
+                register(deployment, "ROUND-" + round, registrations);
+                heartbeatRates[i][round] = responses / (middle - start);
+                registrationRates[i][round] = registrations / (deployment.cpuSeconds() - middle);
             }
         }
         System.out.printf(
@@ -197,37 +197,37 @@ public final class ClusterBench implements Callable<Integer> {
                         + " for each CPU-second of all servers%n",
                 instances, registrations);
         System.out.printf("%-28s %12s %14s%n", "", "beats", "registrations");
-        for (int i = 0; i < sides.size(); i++) {
+        for (int i = 0; i < deployments.size(); i++) {
             System.out.printf(
                     "%-28s %,12.0f %,14.0f%n",
-                    sides.get(i).name(),
-                    SteadyBeats.median(beat[i]),
-                    SteadyBeats.median(registration[i]));
+                    deployments.get(i).name(),
+                    ClosedLoopHeartbeatScenario.median(heartbeatRates[i]),
+                    ClosedLoopHeartbeatScenario.median(registrationRates[i]));
         }
     }
 
-    private long beat(Side side) throws Exception {
-        long answered = 0;
-        int servers = side.servers().size();
-        for (Target server : side.servers()) {
-            try (BeatLoad load = new BeatLoad(server.port(), CONNECTIONS, APP, instances)) {
-                BeatLoad.Result result = load.closedLoop(beats / servers, MOST_NANOS);
-                SteadyBeats.check(server, result);
-                answered += result.answered();
+    private long sendHeartbeats(RegistryDeployment deployment) throws Exception {
+        long responses = 0;
+        int servers = deployment.servers().size();
+        for (RegistryTarget server : deployment.servers()) {
+            try (EurekaHeartbeatLoad load = new EurekaHeartbeatLoad(server.port(), CONNECTIONS, APP, instances)) {
+                EurekaHeartbeatLoad.Result result = load.runClosedLoop(heartbeats / servers, MAX_NANOS);
+                ClosedLoopHeartbeatScenario.requireNoFailures(server, result);
+                responses += result.responses();
             }
         }
-        TimeUnit.SECONDS.sleep(REST_SECONDS);
-        return answered;
+        TimeUnit.SECONDS.sleep(REPLICATION_WAIT_SECONDS);
+        return responses;
     }
 
-    private static void register(Side side, String app, int count)
+    private static void register(RegistryDeployment deployment, String app, int count)
             throws IOException, InterruptedException {
-        int servers = side.servers().size();
+        int servers = deployment.servers().size();
         for (int i = 0; i < servers; i++) {
-            try (RegistryClient client = new RegistryClient(side.servers().get(i).port())) {
+            try (EurekaBenchClient client = new EurekaBenchClient(deployment.servers().get(i).port())) {
                 client.registerAll(app, i * count / servers, (i + 1) * count / servers, 3_600);
             }
         }
-        TimeUnit.SECONDS.sleep(REST_SECONDS);
+        TimeUnit.SECONDS.sleep(REPLICATION_WAIT_SECONDS);
     }
 }

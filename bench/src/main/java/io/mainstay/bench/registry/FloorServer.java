@@ -15,16 +15,16 @@ import java.nio.charset.StandardCharsets;
 /// standard output and lives until its standard input ends.
 public final class FloorServer {
 
-    private static final byte[] HTTP_ANSWER =
+    private static final byte[] HTTP_RESPONSE =
             "HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    static final int HTTP_ANSWER_BYTES = HTTP_ANSWER.length;
+    static final int HTTP_RESPONSE_BYTES = HTTP_RESPONSE.length;
 
     private FloorServer() {}
 
     public static void main(String[] args) throws IOException {
-        int answerBytes = Integer.parseInt(args[0]);
-        byte[] answer = answerBytes == HTTP_ANSWER_BYTES ? HTTP_ANSWER : new byte[answerBytes];
+        int responseBytes = Integer.parseInt(args[0]);
+        byte[] response = responseBytes == HTTP_RESPONSE_BYTES ? HTTP_RESPONSE : new byte[responseBytes];
         try (ServerSocketChannel server = ServerSocketChannel.open();
                 Selector selector = Selector.open()) {
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1024);
@@ -42,14 +42,14 @@ public final class FloorServer {
                                 }
                                 System.exit(0);
                             });
-            serve(server, selector, answer);
+            serve(server, selector, response);
         }
     }
 
-    private static void serve(ServerSocketChannel server, Selector selector, byte[] answer)
+    private static void serve(ServerSocketChannel server, Selector selector, byte[] response)
             throws IOException {
         ByteBuffer in = ByteBuffer.allocateDirect(16 * 1024);
-        ByteBuffer out = ByteBuffer.allocateDirect(answer.length).put(answer).flip();
+        ByteBuffer out = ByteBuffer.allocateDirect(response.length).put(response).flip();
         while (true) {
             selector.select();
             var keys = selector.selectedKeys().iterator();
@@ -64,7 +64,7 @@ public final class FloorServer {
                     SocketChannel channel = (SocketChannel) key.channel();
                     if (channel.read(in.clear()) < 0) {
                         channel.close();
-                    } else if (answer.length > 0) {
+                    } else if (response.length > 0) {
                         channel.write(out.rewind());
                     }
                 }

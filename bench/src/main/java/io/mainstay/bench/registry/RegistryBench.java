@@ -17,8 +17,8 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true)
 public final class RegistryBench implements Callable<Integer> {
 
-    private static final long COLD = 300_000;
-    private static final long WARM = 50_000;
+    private static final long COLD_WARM_UP_HEARTBEATS = 300_000;
+    private static final long SHORT_WARM_UP_HEARTBEATS = 50_000;
 
     @Option(names = "--java", required = true, hidden = true)
     private String java = "";
@@ -70,52 +70,52 @@ public final class RegistryBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Path work = Files.createTempDirectory("mainstay-bench");
-        List<Target> targets = new ArrayList<>();
+        Path workDirectory = Files.createTempDirectory("mainstay-bench");
+        List<RegistryTarget> targets = new ArrayList<>();
         try {
-            System.out.println("starting the servers; their logs: " + work);
-            targets.add(Target.floor(java, benchClasspath, work.resolve("floor.log")));
+            System.out.println("starting the servers; their logs: " + workDirectory);
+            targets.add(RegistryTarget.startFloor(java, benchClasspath, workDirectory.resolve("floor.log")));
             targets.add(
-                    Target.node(
+                    RegistryTarget.startNode(
                             java,
                             serverClasspath,
-                            Files.createDirectories(work.resolve("data")),
-                            work.resolve("node.log")));
-            targets.add(eureka(Target.TUNED_NAME, Target.TUNED, work.resolve("tuned.log")));
-            targets.add(eureka("Spring Eureka, default", List.of(), work.resolve("default.log")));
-            for (Scenario scenario : scenarios(work)) {
+                            Files.createDirectories(workDirectory.resolve("data")),
+                            workDirectory.resolve("node.log")));
+            targets.add(startEureka(RegistryTarget.TUNED_NAME, RegistryTarget.TUNED_SETTINGS, workDirectory.resolve("tuned.log")));
+            targets.add(startEureka("Spring Eureka, default", List.of(), workDirectory.resolve("default.log")));
+            for (RegistryScenario scenario : scenarios(workDirectory)) {
                 if (only.isEmpty() || only.contains(scenario.name())) {
                     scenario.run(targets, rounds);
                 }
             }
             return 0;
-        } catch (Scenario.InvalidRunException e) {
+        } catch (RegistryScenario.InvalidRunException e) {
             System.out.println("this run is void: " + e.getMessage());
             return 1;
         } finally {
-            targets.forEach(Target::close);
+            targets.forEach(RegistryTarget::close);
         }
     }
 
-    private Target eureka(String name, List<String> settings, Path log) throws Exception {
-        return Target.eureka(name, java, peerClasspath, peerMain, settings, log);
+    private RegistryTarget startEureka(String name, List<String> settings, Path log) throws Exception {
+        return RegistryTarget.startEureka(name, java, peerClasspath, peerMain, settings, log);
     }
 
     /// In order of instances registered: what one leaves behind does not disturb the next.
-    private List<Scenario> scenarios(Path work) {
+    private List<RegistryScenario> scenarios(Path workDirectory) {
         return List.of(
-                new LeaseEnd(),
-                new ChangeSeen(),
-                new EverybodyKnows(java, benchClasspath, work, changes, subscribers),
-                new Rolling(rollingSeconds),
-                new StreamBeats(java, benchClasspath, work, connections),
-                new SteadyBeats(1_000, COLD),
-                new FullFetch(),
-                new RestartStorm(),
-                new SteadyBeats(5_000, WARM),
-                new MemoryOfInstances(java),
-                new SteadyBeats(20_000, WARM),
-                new PacedBeats(20_000, connections),
-                SteadyBeats.ofManyServices(5_000, COLD));
+                new LeaseExpiryScenario(),
+                new DeltaVisibilityScenario(),
+                new ChangePropagationScenario(java, benchClasspath, workDirectory, changes, subscribers),
+                new RollingRestartScenario(rollingSeconds),
+                new StreamHeartbeatScenario(java, benchClasspath, workDirectory, connections),
+                new ClosedLoopHeartbeatScenario(1_000, COLD_WARM_UP_HEARTBEATS),
+                new FullFetchScenario(),
+                new RegistrationStormScenario(),
+                new ClosedLoopHeartbeatScenario(5_000, SHORT_WARM_UP_HEARTBEATS),
+                new InstanceMemoryScenario(java),
+                new ClosedLoopHeartbeatScenario(20_000, SHORT_WARM_UP_HEARTBEATS),
+                new PacedHeartbeatScenario(20_000, connections),
+                ClosedLoopHeartbeatScenario.ofManyServices(5_000, COLD_WARM_UP_HEARTBEATS));
     }
 }

@@ -1,6 +1,6 @@
 package io.mainstay.bench.transactions;
 
-import io.mainstay.bench.process.Medians;
+import io.mainstay.bench.process.RoundMedians;
 import io.mainstay.bench.process.ServerProcess;
 
 import picocli.CommandLine.Command;
@@ -71,26 +71,26 @@ public final class TransactionBench implements Callable<Integer> {
     private boolean syncingOnly;
 
     /// One load of one server.
-    private interface Side {
+    private interface Measurement {
         /// @param before seconds of load that do not count: client and server compile their code then
         /// @return seconds of the server's processor time for a million transactions
-        double measure(int before) throws Exception;
+        double measure(int warmUpSeconds) throws Exception;
     }
 
     @Override
     public Integer call() throws Exception {
-        OwnNetwork.require();
-        Path work = Files.createTempDirectory("mainstay-bench");
+        NetworkNamespaceCheck.requireIsolated();
+        Path workDirectory = Files.createTempDirectory("mainstay-bench");
         List<ServerProcess> servers = new ArrayList<>();
         try {
-            System.out.println("starting the servers; their logs: " + work);
+            System.out.println("starting the servers; their logs: " + workDirectory);
             int dtmPort = ServerProcess.freePort();
             int httpPort = ServerProcess.freePort();
             servers.add(
-                    ServerProcess.node(
+                    ServerProcess.startNode(
                             java,
                             serverClasspath,
-                            work,
+                            workDirectory,
                             "seata",
                             "dtm.port=" + dtmPort,
                             "http.port=" + httpPort));
@@ -103,23 +103,23 @@ public final class TransactionBench implements Callable<Integer> {
                     "99 % ms",
                     "failed",
                     "CPU-s per million");
-            for (int each : branches) {
+            for (int branchCount : branches) {
                 // Seata's file store stalls when it has much history: each load has new servers.
-                Path folder = Files.createDirectory(work.resolve("branches-" + each));
+                Path directory = Files.createDirectory(workDirectory.resolve("branches-" + branchCount));
                 if (!nodeOnly && !syncingOnly) {
-                    servers.add(SeataServer.start(java, peerClasspath, folder, false));
+                    servers.add(SeataServerLauncher.start(java, peerClasspath, directory, false));
                 }
                 if (!nodeOnly) {
-                    servers.add(SeataServer.start(java, peerClasspath, folder, true));
+                    servers.add(SeataServerLauncher.start(java, peerClasspath, directory, true));
                 }
-                compare(servers, dtmPort, each, work);
+                compare(servers, dtmPort, branchCount, workDirectory);
                 while (servers.size() > 1) {
                     servers.removeLast().close();
                 }
             }
             System.out.printf(
                     "ids of one thread of the Java library: %,.0f a second%n",
-                    IdRate.perSecond(httpPort, seconds));
+                    IdGenerationScenario.perSecond(httpPort, seconds));
             return 0;
         } finally {
             servers.forEach(ServerProcess::close);
@@ -127,36 +127,36 @@ public final class TransactionBench implements Callable<Integer> {
     }
 
     /// @param servers the node first
-    private void compare(List<ServerProcess> servers, int dtmPort, int each, Path work)
+    private void compare(List<ServerProcess> servers, int dtmPort, int branchCount, Path workDirectory)
             throws Exception {
         ServerProcess node = servers.getFirst();
-        Map<String, Side> sides = new LinkedHashMap<>();
+        Map<String, Measurement> measurements = new LinkedHashMap<>();
         for (ServerProcess server : servers) {
-            sides.put(server.name(), before -> measure(server, each, before, work));
+            measurements.put(server.name(), warmUpSeconds -> measure(server, branchCount, warmUpSeconds, workDirectory));
         }
-        if (each > 0) {
-            sides.put(SAGAS, before -> sagas(node, dtmPort, each, before));
+        if (branchCount > 0) {
+            measurements.put(SAGAS, warmUpSeconds -> measureSagas(node, dtmPort, branchCount, warmUpSeconds));
         }
-        Medians medians = new Medians();
+        RoundMedians medians = new RoundMedians();
         for (int round = 0; round < rounds; round++) {
-            int before = round == 0 ? Math.max(warmUp, seconds) : seconds;
-            for (Map.Entry<String, Side> side : sides.entrySet()) {
-                medians.add(each + " branches", side.getKey(), side.getValue().measure(before));
+            int warmUpSeconds = round == 0 ? Math.max(warmUp, seconds) : seconds;
+            for (Map.Entry<String, Measurement> measurement : measurements.entrySet()) {
+                medians.add(branchCount + " branches", measurement.getKey(), measurement.getValue().measure(warmUpSeconds));
             }
         }
         medians.print("CPU-s per million");
     }
 
-    private double sagas(ServerProcess node, int port, int each, int before) throws Exception {
-        try (EmptySagas load = new EmptySagas(port)) {
-            load.run(each, threads, before);
+    private double measureSagas(ServerProcess node, int port, int branchCount, int warmUpSeconds) throws Exception {
+        try (EmptySagaLoad load = new EmptySagaLoad(port)) {
+            load.run(branchCount, threads, warmUpSeconds);
             double start = node.cpuSeconds();
-            Counted counted = load.run(each, threads, seconds);
-            return shown(SAGAS, node, each, counted, node.cpuSeconds() - start);
+            TransactionLoadResult result = load.run(branchCount, threads, seconds);
+            return printResult(SAGAS, node, branchCount, result, node.cpuSeconds() - start);
         }
     }
 
-    private double measure(ServerProcess server, int each, int before, Path work)
+    private double measure(ServerProcess server, int branchCount, int warmUpSeconds, Path workDirectory)
             throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(
@@ -170,9 +170,9 @@ public final class TransactionBench implements Callable<Integer> {
                                 "io.mainstay.example.transactions.EmptyTransactions"));
         command.addAll(
                 List.of(
-                        "--branches=" + each,
+                        "--branches=" + branchCount,
                         "--threads=" + threads,
-                        "--warm-up=" + before,
+                        "--warm-up=" + warmUpSeconds,
                         "--seconds=" + seconds,
                         "--seata.application-id=bench",
                         "--seata.tx-service-group=bench",
@@ -184,7 +184,7 @@ public final class TransactionBench implements Callable<Integer> {
                         "--logging.level.root=error"));
         Process client =
                 new ProcessBuilder(command)
-                        .redirectError(work.resolve("client.log").toFile())
+                        .redirectError(workDirectory.resolve("client.log").toFile())
                         .start();
         double start = 0;
         try (BufferedReader lines = client.inputReader()) {
@@ -192,40 +192,40 @@ public final class TransactionBench implements Callable<Integer> {
                 if (line.equals("begin")) {
                     start = server.cpuSeconds();
                 } else if (line.startsWith("end ")) {
-                    return shown(
+                    return printResult(
                             server.name(),
                             server,
-                            each,
-                            Counted.of(line),
+                            branchCount,
+                            TransactionLoadResult.parse(line),
                             server.cpuSeconds() - start);
                 }
             }
-            throw new IOException("the client ended early; its log: " + work.resolve("client.log"));
+            throw new IOException("the client ended early; its log: " + workDirectory.resolve("client.log"));
         } finally {
             client.destroyForcibly().waitFor();
         }
     }
 
-    private double shown(String name, ServerProcess server, int each, Counted counted, double cpu)
+    private double printResult(String name, ServerProcess server, int branchCount, TransactionLoadResult result, double cpu)
             throws IOException {
-        long count = counted.transactions();
+        long count = result.transactions();
         if (count == 0) {
             throw new IOException(server.name() + " took no transaction; its log: " + server.log());
         }
-        if (counted.branches() < count * each) {
+        if (result.branches() < count * branchCount) {
             throw new IOException(
                     "%s called %,d of %,d branches; its log: %s"
-                            .formatted(name, counted.branches(), count * each, server.log()));
+                            .formatted(name, result.branches(), count * branchCount, server.log()));
         }
         double perMillion = cpu * 1e6 / count;
         System.out.printf(
                 "%8d  %-16s %,8.0f %10.2f %10.2f %8s %20.1f%n",
-                each,
+                branchCount,
                 name,
                 (double) count / seconds,
-                counted.medianUs() / 1e3,
-                counted.p99Us() / 1e3,
-                counted.failed(),
+                result.medianUs() / 1e3,
+                result.p99Us() / 1e3,
+                result.failed(),
                 perMillion);
         return perMillion;
     }

@@ -1,0 +1,117 @@
+package io.mainstay.bench.amqp;
+
+import io.mainstay.bench.kernel.RawDiskBaseline;
+
+import org.HdrHistogram.Histogram;
+
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The way of a message at half of what the slowest broker can do, for all of them, on a fixed schedule: a broker that stops for a moment makes all
+/// messages of that moment late. In each round the disk has its turn, too: see [TailAim].
+final class AmqpLatencyScenario implements AmqpScenario {
+
+    private static final AmqpLoadShape SHAPE = new AmqpLoadShape(1_024, AmqpLoadShape.Layout.Q1, 100, 100);
+
+    private static final long SYNC_SAMPLE_NANOS = 2_000_000_000L;
+
+    private final int perSecond;
+
+    /// @param perSecond 0: half of what the slowest can do
+    AmqpLatencyScenario(int perSecond) {
+        this.perSecond = perSecond;
+    }
+
+    @Override
+    public String name() {
+        return "latency";
+    }
+
+    @Override
+    public int loadsPerRound(BenchBrokerSet brokers) {
+        return brokers.count() * (perSecond == 0 ? 2 : 1);
+    }
+
+    @Override
+    public void run(BenchBrokerSet brokers, Plan plan) throws Exception {
+        List<BrokerTarget> targets = brokers.targets();
+        int rate = perSecond == 0 ? halfOfSlowestRate(targets, brokers.perfTest(), plan) : perSecond;
+        System.out.printf(
+                "%nlatency: 1 KiB, persistent, confirmed, one queue, %,d messages/s on a schedule%n",
+                rate);
+        System.out.printf(
+                "%-18s %10s %34s %34s%n",
+                "broker",
+                "CPU-s/mio",
+                "to the consumer p50/99/99.9/max ms",
+                "confirm p50/99/99.9/max ms");
+        List<List<FixedRateAmqpLoad.Latencies>> all = new ArrayList<>();
+        targets.forEach(target -> all.add(new ArrayList<>()));
+        Histogram syncs = new Histogram(3);
+        // One file for all rounds: a large file that is deleted keeps a disk busy behind its back,
+        // in the turn of the broker that comes next.
+        try (RawDiskBaseline disk = new RawDiskBaseline(brokers.scratchFile())) {
+            for (int round = -1; round < plan.rounds(); round++) {
+                if (round >= 0) {
+                    syncs.add(disk.measureSyncLatency(SHAPE.bytes(), SYNC_SAMPLE_NANOS));
+                }
+                for (int i = 0; i < targets.size(); i++) {
+                    FixedRateAmqpLoad load =
+                            new FixedRateAmqpLoad(targets.get(i), SHAPE.bytes(), rate, SHAPE.prefetch());
+                    FixedRateAmqpLoad.Latencies latencies = load.run(round < 0 ? 3 : plan.seconds());
+                    if (round >= 0) {
+                        all.get(i).add(latencies);
+                    }
+                }
+            }
+        } finally {
+            Files.deleteIfExists(brokers.scratchFile());
+        }
+        List<FixedRateAmqpLoad.Latencies> sums = all.stream().map(FixedRateAmqpLoad.Latencies::sum).toList();
+        for (int i = 0; i < targets.size(); i++) {
+            FixedRateAmqpLoad.Latencies sum = sums.get(i);
+            System.out.printf(
+                    "%-18s %10.1f %34s %34s%n",
+                    targets.get(i).name(),
+                    sum.cpuPerMillion(),
+                    FixedRateAmqpLoad.formatPercentiles(sum.delivered()),
+                    FixedRateAmqpLoad.formatPercentiles(sum.confirmed()));
+        }
+        System.out.printf(
+                "%-18s %10s %34s  an fdatasync after each append of %,d bytes%n",
+                "the disk alone", "", FixedRateAmqpLoad.formatPercentiles(syncs), SHAPE.bytes());
+        for (int i = 0; i < targets.size(); i++) {
+            System.out.printf("%s, late%n  %s%n", targets.get(i).name(), sums.get(i).spikes());
+        }
+        printGoalVerdict(targets, sums, syncs);
+    }
+
+    private static void printGoalVerdict(
+            List<BrokerTarget> targets, List<FixedRateAmqpLoad.Latencies> sums, Histogram syncs) {
+        for (int classic = 0; classic < targets.size(); classic++) {
+            if (targets.get(classic).name().equals(BrokerTarget.CLASSIC)) {
+                TailLatencyGoal goal = new TailLatencyGoal(sums.get(classic), syncs);
+                for (int i = 0; i < targets.size(); i++) {
+                    if (targets.get(i).isMainstay()) {
+                        System.out.println(targets.get(i).name() + ": " + goal.verdict(sums.get(i)));
+                    }
+                }
+            }
+        }
+    }
+
+    private static int halfOfSlowestRate(List<BrokerTarget> targets, PerfTestRunner load, Plan plan) throws Exception {
+        double slowest = Double.MAX_VALUE;
+        for (List<PerfTestResult> rounds :
+                SteadyLoadScenario.measure(
+                        SHAPE.queues(),
+                        SHAPE.arguments(),
+                        targets,
+                        load,
+                        new Plan(plan.seconds(), 1, 0, 0, 0))) {
+            slowest = Math.min(slowest, AmqpResultTable.median(rounds, PerfTestResult::sent));
+        }
+        return Math.max(1, (int) slowest / 2);
+    }
+}

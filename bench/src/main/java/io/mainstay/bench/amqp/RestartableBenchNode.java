@@ -1,0 +1,98 @@
+package io.mainstay.bench.amqp;
+
+import io.mainstay.bench.registry.ProcessUsage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// A node of ours that is stopped, killed and started again with the same data.
+final class RestartableBenchNode implements AutoCloseable {
+
+    private final BrokerLaunchConfig launchConfig;
+    private final Path directory;
+    private MainstayBrokerProcess node;
+    private StartupTime lastStart;
+
+    /// How long a start took, and what it cost.
+    ///
+    /// @param seconds from the start of the process until clients are served
+    /// @param cpuSeconds of the process until then
+    record StartupTime(double seconds, double cpuSeconds) {
+
+        @Override
+        public String toString() {
+            return "ready in %.2f s, %.2f CPU-s".formatted(seconds, cpuSeconds);
+        }
+    }
+
+    RestartableBenchNode(BrokerLaunchConfig launchConfig, Path directory) throws IOException, InterruptedException {
+        this.launchConfig = launchConfig;
+        this.directory = directory;
+        long startNanos = System.nanoTime();
+        this.node = MainstayBrokerProcess.start(launchConfig, directory);
+        this.lastStart = startupTimeSince(startNanos);
+    }
+
+    private StartupTime startupTimeSince(long startNanos) throws IOException {
+        return new StartupTime((System.nanoTime() - startNanos) / 1e9, node.cpuSeconds());
+    }
+
+    StartupTime lastStart() {
+        return lastStart;
+    }
+
+    String heap() {
+        return launchConfig.heap();
+    }
+
+    int port() {
+        return node.port();
+    }
+
+    double cpuSeconds() throws IOException {
+        return node.cpuSeconds();
+    }
+
+    long residentKiB() throws IOException {
+        return node.residentKiB();
+    }
+
+    /// Live bytes on its heap.
+    long heapBytes() throws IOException, InterruptedException {
+        return ProcessUsage.heapBytesAfterGc(launchConfig.java(), node.process().pid());
+    }
+
+    long diskBytes() throws IOException {
+        try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
+            return files.filter(Files::isRegularFile)
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        }
+    }
+
+    /// Ends it and starts it again.
+    ///
+    /// @param kill as the kernel does it, without a word
+    StartupTime restart(boolean kill) throws IOException, InterruptedException {
+        if (kill) {
+            node.process().destroyForcibly();
+        } else {
+            node.process().destroy();
+        }
+        if (!node.process().waitFor(60, TimeUnit.SECONDS)) {
+            throw new IOException("the node does not end; its folder: " + directory);
+        }
+        long startNanos = System.nanoTime();
+        node = MainstayBrokerProcess.start(launchConfig, directory);
+        lastStart = startupTimeSince(startNanos);
+        return lastStart;
+    }
+
+    @Override
+    public void close() {
+        node.close();
+    }
+}

@@ -1,0 +1,85 @@
+package io.mainstay.bench.amqp;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+
+/// Loads that go on for a time, with their publishers and consumers at once.
+///
+/// @param floor whether the null broker takes part in all of them, and not only with large bodies
+record SteadyLoadScenario(String name, List<AmqpLoadShape> shapes, boolean floor) implements AmqpScenario {
+
+    /// Where a broker is mostly copying.
+    private static final int LARGE_BYTES = 65_536;
+
+    /// Of the load before the first round, for what the broker has not yet done in this shape.
+    private static final int WARM_UP_SECONDS = 5;
+
+    static SteadyLoadScenario of(String name, boolean floor, String... patterns) {
+        List<AmqpLoadShape> shapes = new ArrayList<>();
+        for (String pattern : patterns) {
+            AmqpLoadShape.matching(pattern).stream()
+                    .filter(shape -> !shapes.contains(shape))
+                    .forEach(shapes::add);
+        }
+        return new SteadyLoadScenario(name, shapes, floor);
+    }
+
+    @Override
+    public int loadsPerRound(BenchBrokerSet brokers) {
+        int loads = 0;
+        for (AmqpLoadShape shape : shapes) {
+            loads += brokers.count() + (includesFloor(shape) ? 1 : 0);
+        }
+        return loads;
+    }
+
+    private boolean includesFloor(AmqpLoadShape shape) {
+        return floor || shape.bytes() >= LARGE_BYTES;
+    }
+
+    @Override
+    public void run(BenchBrokerSet brokers, Plan plan) throws Exception {
+        AmqpResultTable.printHeader(name + ": persistent, confirmed; size/queues/window/prefetch");
+        RawAppendBaseline raw = new RawAppendBaseline(brokers.scratchFile());
+        for (AmqpLoadShape shape : shapes) {
+            List<BrokerTarget> targets = includesFloor(shape) ? brokers.targetsWithFloor() : brokers.targets();
+            List<List<PerfTestResult>> all =
+                    measure(shape.queues(), shape.arguments(), targets, brokers.perfTest(), plan);
+            AmqpResultTable.printRows(shape.name(), targets, all);
+            AmqpResultTable.printRatios(targets, all, raw.perSecond(shape.bytes(), shape.window()));
+        }
+    }
+
+    /// Of each target, its rounds, one target after the other in each. A load before the first round warms each of them.
+    static List<List<PerfTestResult>> measure(
+            List<String> queues,
+            List<String> arguments,
+            List<BrokerTarget> targets,
+            PerfTestRunner perfTest,
+            AmqpScenario.Plan plan)
+            throws Exception {
+        List<List<PerfTestResult>> all = new ArrayList<>();
+        for (BrokerTarget target : targets) {
+            all.add(new ArrayList<>());
+            runOnce(target, queues, arguments, perfTest, Math.min(WARM_UP_SECONDS, plan.seconds()));
+        }
+        for (int round = 0; round < plan.rounds(); round++) {
+            for (int i = 0; i < targets.size(); i++) {
+                all.get(i).add(runOnce(targets.get(i), queues, arguments, perfTest, plan.seconds()));
+            }
+        }
+        return all;
+    }
+
+    static PerfTestResult runOnce(
+            BrokerTarget target, List<String> queues, List<String> arguments, PerfTestRunner perfTest, int seconds)
+            throws IOException, InterruptedException, TimeoutException {
+        List<String> timed = new ArrayList<>(arguments);
+        timed.addAll(List.of("--time", Integer.toString(seconds)));
+        PerfTestResult result = perfTest.run(target, seconds, 0, timed);
+        target.deleteQueues(queues);
+        return result;
+    }
+}

@@ -1,0 +1,48 @@
+package io.mainstay.bench.coordination;
+
+import io.mainstay.bench.process.RoundMedians;
+
+import java.util.List;
+
+/// Changes and reads at the leader of three servers, in turn with others.
+///
+/// @param warmUp seconds of each load before it is measured, for one server
+record EnsembleThroughputScenario(int seconds, int warmUp, int rounds) {
+
+    private static final int CLIENTS = 16;
+
+    /// Three JVMs that share their cores take so many times as long until the way of a change is compiled.
+    private static final int FIRST_WARM_UP_FACTOR = 8;
+
+    void run(List<BenchEnsemble> ensembles) throws Exception {
+        RoundMedians medians = new RoundMedians();
+        for (String operation : List.of("set", "create", "get")) {
+            int warmUpFactor =
+                    switch (operation) {
+                        case "set" -> FIRST_WARM_UP_FACTOR;
+                        case "create" -> BenchEnsemble.SIZE;
+                        default -> 1;
+                    };
+            for (BenchEnsemble ensemble : ensembles) {
+                new ZnodeLoad(operation, CLIENTS, 1, warmUpFactor * warmUp).run(ensemble.port(ensemble.findLeader()));
+            }
+            for (int round = 0; round < rounds; round++) {
+                for (BenchEnsemble ensemble : ensembles) {
+                    medians.add(operation, ensemble.name(), measure(ensemble, operation));
+                }
+            }
+        }
+        medians.print("CPU us each");
+    }
+
+    private double measure(BenchEnsemble ensemble, String operation) throws Exception {
+        int port = ensemble.port(ensemble.findLeader());
+        double before = ensemble.cpuSeconds();
+        ZnodeLoad.Result result = new ZnodeLoad(operation, CLIENTS, 1, seconds).run(port);
+        double cpuMicrosPerRequest = (ensemble.cpuSeconds() - before) * 1e6 / result.requests();
+        System.out.printf(
+                "%-9s %-7s %,9.0f each s %10.1f CPU us each, of all three%n",
+                ensemble.name(), operation, result.requests() / result.seconds(), cpuMicrosPerRequest);
+        return cpuMicrosPerRequest;
+    }
+}

@@ -1,0 +1,69 @@
+package io.mainstay.bench.coordination;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/// Finds out when the last of many sessions has heard of one change, with next to no work while the server tells them: clients on other machines would take none of its
+/// processors either.
+///
+/// It looks at one session until that is told, then at the next, in an order that no server knows. So it is held up again and again until all but a few are told, and
+/// does most of its reading afterwards.
+final class WatchEventAwaiter implements AutoCloseable {
+
+    private static final int MAX_EVENT_BYTES = 4_096;
+    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
+    private final List<RawZooKeeperClient> sessions;
+    private final ByteBuffer event = ByteBuffer.allocateDirect(MAX_EVENT_BYTES);
+
+    /// @param lines have no request without an answer, and are not used otherwise until this is closed
+    WatchEventAwaiter(List<RawZooKeeperClient> sessions) throws IOException {
+        this.sessions = new ArrayList<>(sessions);
+        Collections.shuffle(this.sessions, new Random(sessions.size()));
+        for (RawZooKeeperClient session : sessions) {
+            session.channel().configureBlocking(false);
+        }
+    }
+
+    /// Waits until each of them was told; returns when the last one was that had to be waited for, by [System#nanoTime].
+    long await() throws IOException {
+        long startNanos = System.nanoTime();
+        long last = startNanos;
+        for (RawZooKeeperClient session : sessions) {
+            while (!tryReadEvent(session)) {
+                LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+                last = System.nanoTime();
+                if (last - startNanos > TIMEOUT_NANOS) {
+                    throw new IOException("a session was not told of a change");
+                }
+            }
+        }
+        return last;
+    }
+
+    private boolean tryReadEvent(RawZooKeeperClient session) throws IOException {
+        int bytes = session.channel().read(event.clear());
+        if (bytes < 0) {
+            throw new EOFException("a session ended");
+        }
+        if (bytes > 0 && (bytes < Integer.BYTES || event.getInt(0) + Integer.BYTES != bytes)) {
+            throw new IOException("something else came than one event");
+        }
+        return bytes > 0;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (RawZooKeeperClient session : sessions) {
+            session.channel().configureBlocking(true);
+        }
+    }
+}

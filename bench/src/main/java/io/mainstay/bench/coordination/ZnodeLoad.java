@@ -1,0 +1,91 @@
+package io.mainstay.bench.coordination;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Clients that each ask so many things at one time, again and again for some seconds.
+///
+/// @param what `create`, `set` or `get`
+/// @param window requests of one client under way
+/// @param bytes of each znode's data
+record ZnodeLoad(String operation, int clients, int window, int seconds, int bytes) {
+
+    static final int DEFAULT_BYTES = 100;
+
+    private static final AtomicLong ROOT_COUNTER = new AtomicLong();
+    private static final int MAX_SAMPLES = 4_000_000;
+
+    ZnodeLoad(String operation, int clients, int window, int seconds) {
+        this(operation, clients, window, seconds, DEFAULT_BYTES);
+    }
+
+    /// @param micros each request's time, in order
+    record Result(long requests, double seconds, long[] micros) {
+
+        long percentile(double fraction) {
+            return micros.length == 0 ? 0 : micros[(int) (fraction * (micros.length - 1))];
+        }
+    }
+
+    Result run(int port) throws Exception {
+        String root = "/bench" + ROOT_COUNTER.incrementAndGet();
+        try (RawZooKeeperClient setup = new RawZooKeeperClient(port)) {
+            setup.create(root, new byte[0]);
+            setup.flush();
+            setup.readResponse();
+        }
+        List<Callable<long[]>> tasks = new ArrayList<>();
+        for (int i = 0; i < clients; i++) {
+            String clientPath = root + "/c" + i;
+            tasks.add(() -> runClient(port, clientPath));
+        }
+        long startNanos = System.nanoTime();
+        try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
+            List<long[]> times = new ArrayList<>();
+            for (Future<long[]> future : threads.invokeAll(tasks)) {
+                times.add(future.get());
+            }
+            double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
+            long[] micros = times.stream().flatMapToLong(Arrays::stream).sorted().toArray();
+            return new Result(micros.length, elapsedSeconds, micros);
+        }
+    }
+
+    private long[] runClient(int port, String clientPath) throws IOException {
+        byte[] data = new byte[bytes];
+        long[] micros = new long[MAX_SAMPLES / clients];
+        int count = 0;
+        try (RawZooKeeperClient session = new RawZooKeeperClient(port)) {
+            session.create(clientPath, data);
+            session.flush();
+            session.readResponse();
+            long end = System.nanoTime() + seconds * 1_000_000_000L;
+            for (long now = System.nanoTime(); now < end; now = System.nanoTime()) {
+                for (int i = 0; i < window; i++) {
+                    addRequest(session, clientPath, data, count + i);
+                }
+                session.flush();
+                for (int i = 0; i < window; i++) {
+                    session.readResponse();
+                    micros[count++ % micros.length] = (System.nanoTime() - now) / 1_000;
+                }
+            }
+        }
+        return Arrays.copyOf(micros, Math.min(count, micros.length));
+    }
+
+    private void addRequest(RawZooKeeperClient session, String clientPath, byte[] data, int number) throws IOException {
+        switch (operation) {
+            case "create" -> session.create(clientPath + "/" + number, data);
+            case "set" -> session.set(clientPath, data);
+            default -> session.get(clientPath);
+        }
+    }
+}

@@ -1,0 +1,276 @@
+package io.mainstay.bench.log;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+
+/// What Kafka's own client does with one server or cluster. A write is answered when all replicas have it (`acks=all`, its default).
+record KafkaLoadClient(BenchServerSet server) {
+
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
+
+    private static final String PROBE_TOPIC = "bench-probe";
+
+    /// One in each of a node's raft groups.
+    private static final int PROBE_PARTITIONS = 8;
+
+    /// Of records that wait in the client: when the time is over the rest is written in moments, also where each batch is synced.
+    private static final long BUFFER_BYTES = 8L << 20;
+
+    /// @param cpuSeconds that the server took
+    record LoadResult(long records, long bytes, double seconds, double cpuSeconds) {
+
+        LoadResult plus(LoadResult extra) {
+            return new LoadResult(
+                    records + extra.records,
+                    bytes + extra.bytes,
+                    seconds + extra.seconds,
+                    cpuSeconds + extra.cpuSeconds);
+        }
+    }
+
+    private Map<String, Object> settings() {
+        Map<String, Object> settings = new HashMap<>();
+        settings.put("bootstrap.servers", server.bootstrapServers());
+        settings.put("buffer.memory", BUFFER_BYTES);
+        return settings;
+    }
+
+    private KafkaProducer<byte[], byte[]> newProducer(Map<String, Object> extra) {
+        Map<String, Object> settings = settings();
+        settings.putAll(extra);
+        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    /// Waits until every member is an in-sync replica of every partition of a new topic: nodes get
+    /// their replicas some seconds after they have started.
+    void awaitReplicas() throws Exception {
+        int count = server.members().size();
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
+        try (Admin admin = Admin.create(settings())) {
+            while (!hasReplicas(admin, count)) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new IOException(
+                            server.name() + " has not " + count + " replicas in sync");
+                }
+                Thread.sleep(POLL_TIMEOUT);
+            }
+        }
+    }
+
+    private static boolean hasReplicas(Admin admin, int count) throws InterruptedException {
+        try {
+            if (!admin.listTopics().names().get().contains(PROBE_TOPIC)) {
+                admin.createTopics(List.of(new NewTopic(PROBE_TOPIC, PROBE_PARTITIONS, (short) count)))
+                        .all()
+                        .get();
+            }
+            return admin.describeTopics(List.of(PROBE_TOPIC)).allTopicNames().get().values().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .allMatch(partition -> partition.isr().size() == count);
+        } catch (ExecutionException notYet) {
+            return false;
+        }
+    }
+
+    /// Makes a topic, and has one record in each of its partitions: a Kafka broker refuses the first records of a new partition for a moment, and a producer that numbers
+    /// its records never gets over it.
+    void createTopic(String topic, int partitions) throws Exception {
+        try (Admin admin = Admin.create(settings())) {
+            admin.createTopics(
+                            List.of(
+                                    new NewTopic(
+                                            topic, partitions, (short) server.members().size())))
+                    .all()
+                    .get();
+        }
+        SendFailures failures = new SendFailures();
+        try (KafkaProducer<byte[], byte[]> producer =
+                newProducer(Map.of("enable.idempotence", false))) {
+            for (int i = 0; i < partitions; i++) {
+                producer.send(new ProducerRecord<>(topic, i, null, new byte[1]), failures::onCompletion);
+            }
+        }
+        failures.throwIfAny(server, partitions);
+    }
+
+    /// Writes as fast as the server takes it, until time is over or there are enough bytes.
+    ///
+    /// @param batchBytes `batch.size`; above Kafka's usual 16 KiB records wait up to 20 ms for others
+    LoadResult write(String topic, int partitions, int size, int seconds, long maxBytes, int batchBytes)
+            throws IOException {
+        SendFailures failures = new SendFailures();
+        long records = 0;
+        double cpu = server.cpuSeconds();
+        long startNanos = System.nanoTime();
+        Map<String, Object> batchSettings = Map.of("batch.size", batchBytes);
+        if (batchBytes > 16_384) {
+            batchSettings = Map.of("batch.size", batchBytes, "linger.ms", 20);
+        }
+        try (KafkaProducer<byte[], byte[]> producer = newProducer(batchSettings)) {
+            byte[] value = new byte[size];
+            long end = startNanos + TimeUnit.SECONDS.toNanos(seconds);
+            while (System.nanoTime() < end && records * size < maxBytes) {
+                for (int i = 0; i < 100; i++) {
+                    producer.send(
+                            new ProducerRecord<>(
+                                    topic, (int) (records++ / 1_000 % partitions), null, value),
+                            failures::onCompletion);
+                }
+            }
+            producer.flush();
+        }
+        failures.throwIfAny(server, records);
+        return resultSince(records, records * size, startNanos, cpu);
+    }
+
+    /// As [#write], while a consumer reads all of it.
+    LoadResult writeAndRead(String topic, int partitions, int size, int seconds, int batchBytes)
+            throws IOException {
+        double cpu = server.cpuSeconds();
+        long startNanos = System.nanoTime();
+        AtomicLong expectedRecords = new AtomicLong(Long.MAX_VALUE);
+        CompletableFuture<Long> read =
+                CompletableFuture.supplyAsync(
+                        () -> consumeUntil(topic, partitions, expectedRecords),
+                        task -> Thread.ofPlatform().daemon().start(task));
+        try {
+            LoadResult written = write(topic, partitions, size, seconds, Long.MAX_VALUE, batchBytes);
+            // Each partition had one record before.
+            expectedRecords.set(written.records() + partitions);
+            return resultSince(read.join() - partitions, written.bytes(), startNanos, cpu);
+        } finally {
+            expectedRecords.set(0);
+        }
+    }
+
+    private long consumeUntil(String topic, int partitions, AtomicLong expectedRecords) {
+        try (KafkaConsumer<byte[], byte[]> consumer = consumerFromBeginning(topic, partitions)) {
+            long records = 0;
+            while (records < expectedRecords.get()) {
+                records += consumer.poll(POLL_TIMEOUT).count();
+            }
+            return records;
+        }
+    }
+
+    private KafkaConsumer<byte[], byte[]> consumerFromBeginning(String topic, int partitions) {
+        KafkaConsumer<byte[], byte[]> consumer =
+                new KafkaConsumer<>(
+                        settings(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        consumer.assign(
+                IntStream.range(0, partitions)
+                        .mapToObj(i -> new TopicPartition(topic, i))
+                        .toList());
+        consumer.seekToBeginning(consumer.assignment());
+        return consumer;
+    }
+
+    private LoadResult resultSince(long records, long bytes, long startNanos, double cpuBefore) throws IOException {
+        return new LoadResult(
+                records, bytes, (System.nanoTime() - startNanos) / 1e9, server.cpuSeconds() - cpuBefore);
+    }
+
+    /// Reads a topic from its first record to its last.
+    LoadResult read(String topic, int partitions) throws IOException {
+        double cpu = server.cpuSeconds();
+        long startNanos = System.nanoTime();
+        long records = 0;
+        AtomicLong bytes = new AtomicLong();
+        try (KafkaConsumer<byte[], byte[]> consumer = consumerFromBeginning(topic, partitions)) {
+            long end =
+                    consumer.endOffsets(consumer.assignment()).values().stream()
+                            .mapToLong(each -> each)
+                            .sum();
+            while (records < end) {
+                var polled = consumer.poll(POLL_TIMEOUT);
+                records += polled.count();
+                polled.forEach(each -> bytes.addAndGet(each.serializedValueSize()));
+            }
+        }
+        return resultSince(records, bytes.get(), startNanos, cpu);
+    }
+
+    /// Writes one record after the other, each when a consumer of all partitions has the one before.
+    ///
+    /// @param partitions of each topic
+    /// @return how long each took, in nanoseconds, the shortest first
+    long[] measureSingleRecordLatency(List<String> topics, int partitions, int seconds) throws Exception {
+        List<TopicPartition> all =
+                topics.stream()
+                        .flatMap(
+                                topic ->
+                                        IntStream.range(0, partitions)
+                                                .mapToObj(i -> new TopicPartition(topic, i)))
+                        .toList();
+        long[] latencies = new long[1 << 20];
+        int count = 0;
+        try (KafkaProducer<byte[], byte[]> producer = newProducer(Map.of("linger.ms", 0));
+                KafkaConsumer<byte[], byte[]> consumer =
+                        new KafkaConsumer<>(
+                                settings(),
+                                new ByteArrayDeserializer(),
+                                new ByteArrayDeserializer())) {
+            consumer.assign(all);
+            consumer.seekToEnd(all);
+            all.forEach(consumer::position);
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+            for (long startNanos = System.nanoTime(); startNanos < end; startNanos = System.nanoTime()) {
+                // Far apart, so that many partitions are asked for.
+                TopicPartition at = all.get((int) (count * 7_919L % all.size()));
+                producer.send(
+                        new ProducerRecord<>(at.topic(), at.partition(), null, new byte[100]));
+                while (consumer.poll(POLL_TIMEOUT).isEmpty()) {
+                    Thread.onSpinWait();
+                }
+                latencies[count++] = System.nanoTime() - startNanos;
+            }
+        }
+        long[] sorted = Arrays.copyOf(latencies, count);
+        Arrays.sort(sorted);
+        return sorted;
+    }
+
+    /// Of records that were sent.
+    private static final class SendFailures {
+
+        private final AtomicLong count = new AtomicLong();
+        private final AtomicReference<@Nullable Exception> first = new AtomicReference<>();
+
+        void onCompletion(@Nullable RecordMetadata at, @Nullable Exception failure) {
+            if (failure != null) {
+                count.incrementAndGet();
+                first.compareAndSet(null, failure);
+            }
+        }
+
+        void throwIfAny(BenchServerSet server, long records) {
+            if (count.get() > 0) {
+                throw new IllegalStateException(
+                        "%s refused %d of %d records"
+                                .formatted(server.name(), count.get(), records),
+                        first.get());
+            }
+        }
+    }
+}

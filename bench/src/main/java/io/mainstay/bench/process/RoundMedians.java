@@ -1,0 +1,57 @@
+package io.mainstay.bench.process;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Sums up rounds in which servers had their turns. A shared machine changes its speed within a minute, so each server is compared with the first one round by round.
+public final class RoundMedians {
+
+    /// By what was measured, then by server, each in the order in which they came.
+    private final Map<String, Map<String, List<Double>>> samples = new LinkedHashMap<>();
+
+    /// The figure of a server's next round.
+    public void add(String measurement, String server, double value) {
+        samples.computeIfAbsent(measurement, _ -> new LinkedHashMap<>())
+                .computeIfAbsent(server, _ -> new ArrayList<>())
+                .add(value);
+    }
+
+    /// Writes a line for each measurement and server to standard output.
+    public void print(String unit) {
+        System.out.printf("%nmedians of the rounds, %s%n", unit);
+        lines().forEach(System.out::println);
+    }
+
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        samples.forEach(
+                (measurement, servers) -> {
+                    List<Double> reference = servers.values().iterator().next();
+                    servers.forEach((server, values) -> lines.add(formatLine(measurement, server, values, reference)));
+                });
+        return lines;
+    }
+
+    private static String formatLine(String measurement, String server, List<Double> values, List<Double> reference) {
+        List<Double> ratios = new ArrayList<>();
+        for (int i = 0; i < Math.min(values.size(), reference.size()); i++) {
+            ratios.add(values.get(i) / reference.get(i));
+        }
+        ratios.sort(null);
+        return "%-24s %-16s %10.3f  %5.2f times the first (%.2f to %.2f)"
+                .formatted(
+                        measurement,
+                        server,
+                        median(values),
+                        median(ratios),
+                        ratios.getFirst(),
+                        ratios.getLast());
+    }
+
+    private static double median(List<Double> all) {
+        List<Double> sorted = all.stream().sorted().toList();
+        return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
+    }
+}

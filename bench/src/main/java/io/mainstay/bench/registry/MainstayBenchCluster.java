@@ -1,0 +1,129 @@
+package io.mainstay.bench.registry;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Mainstay nodes that let each other in, with data directories that outlive them.
+public final class MainstayBenchCluster implements AutoCloseable {
+
+    private static final Pattern TOKEN = Pattern.compile("\"token\"\\s*:\\s*\"([^\"]+)\"");
+    private static final Pattern ADMIN = Pattern.compile("\"http\"\\s*:\\s*\"([^\"]+)\"");
+    private static final long READY_TIMEOUT_SECONDS = 300;
+
+    private final String java;
+    private final String classpath;
+    private final Path workDirectory;
+    private final List<Integer> peerPorts = new ArrayList<>();
+    private final List<RegistryTarget> nodes = new ArrayList<>();
+
+    /// Returns when any of them may be lost.
+    public MainstayBenchCluster(int size, String java, String classpath, Path workDirectory)
+            throws IOException, InterruptedException {
+        this.java = java;
+        this.classpath = classpath;
+        this.workDirectory = workDirectory;
+        for (int i = 0; i < size; i++) {
+            peerPorts.add(freePort());
+            nodes.add(i == 0 ? start(0) : start(i, joinSettings()));
+        }
+        awaitFaultTolerant();
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0)) {
+            return socket.getLocalPort();
+        }
+    }
+
+    private Path dataDirectory(int node) {
+        return workDirectory.resolve("node-" + (node + 1));
+    }
+
+    private RegistryTarget start(int node, String... extraSettings) throws IOException, InterruptedException {
+        Files.deleteIfExists(dataDirectory(node).resolve("ready.json"));
+        List<String> settings = new ArrayList<>(List.of(extraSettings));
+        settings.add("peer.port=" + peerPorts.get(node));
+        return RegistryTarget.startNode(
+                java,
+                classpath,
+                Files.createDirectories(dataDirectory(node)),
+                workDirectory.resolve("node-" + (node + 1) + ".log"),
+                settings.toArray(String[]::new));
+    }
+
+    private String[] joinSettings() throws IOException, InterruptedException {
+        String address = "127.0.0.1:" + peerPorts.getFirst();
+        String response =
+                callAdminApi("POST", "/api/v1/cluster/invitations", "{\"address\":\"" + address + "\"}");
+        Matcher token = TOKEN.matcher(response);
+        if (!token.find()) {
+            throw new IOException("no token in " + response);
+        }
+        return new String[] {"cluster.join=" + address, "cluster.token=" + token.group(1)};
+    }
+
+    /// At the first node.
+    private String callAdminApi(String method, String path, String body)
+            throws IOException, InterruptedException {
+        Matcher admin = ADMIN.matcher(Files.readString(dataDirectory(0).resolve("ready.json")));
+        if (!admin.find()) {
+            throw new IOException("the first node has no admin API");
+        }
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(
+                            HttpRequest.newBuilder(URI.create(admin.group(1) + path))
+                                    .header("Content-Type", "application/json")
+                                    .method(method, HttpRequest.BodyPublishers.ofString(body))
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString())
+                    .body();
+        }
+    }
+
+    public void awaitFaultTolerant() throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_TIMEOUT_SECONDS);
+        while (!callAdminApi("GET", "/api/v1/cluster", "").contains("\"verdict\":\"Any ")) {
+            if (System.nanoTime() > deadline) {
+                throw new IOException("the nodes did not become a cluster; their logs: " + workDirectory);
+            }
+            TimeUnit.MILLISECONDS.sleep(200);
+        }
+    }
+
+    List<RegistryTarget> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    /// The port at which a node has that head.
+    public int port(int node, String listener) throws IOException {
+        return RegistryTarget.port(Files.readString(dataDirectory(node).resolve("ready.json")), listener);
+    }
+
+    public long pid(int node) {
+        return nodes.get(node).pid();
+    }
+
+    public void kill(int node) throws InterruptedException {
+        nodes.get(node).process().destroyForcibly().waitFor();
+    }
+
+    public void restart(int node) throws IOException, InterruptedException {
+        nodes.set(node, start(node));
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(RegistryTarget::close);
+    }
+}

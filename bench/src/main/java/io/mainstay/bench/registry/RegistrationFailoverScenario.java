@@ -1,0 +1,80 @@
+package io.mainstay.bench.registry;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// How long registrations wait when a node is killed: one of each of many services, so that all raft groups of the registry are asked, those too that the node led.
+final class RegistrationFailoverScenario {
+
+    private static final int SERVICES = 48;
+    private static final long RETRY_BACKOFF_MS = 10;
+    private static final long SETTLE_SECONDS = 3;
+
+    private RegistrationFailoverScenario() {}
+
+    /// Kills each node in turn.
+    static void run(MainstayBenchCluster cluster, int rounds) throws IOException, InterruptedException {
+        System.out.printf(
+                "%na node is killed: time until a registration is acknowledged at another one, ms%n");
+        System.out.printf("%-8s %10s %10s %10s%n", "round", "fastest", "median", "slowest");
+        int size = cluster.nodes().size();
+        for (int round = 0; round < rounds; round++) {
+            int victim = round % size;
+            int port = cluster.nodes().get((victim + 1) % size).port();
+            long killedAtNanos = System.nanoTime();
+            cluster.kill(victim);
+            List<Long> latencies = register(port, round, killedAtNanos);
+            System.out.printf(
+                    "%-8d %,10d %,10d %,10d%n",
+                    round + 1, latencies.getFirst(), latencies.get(latencies.size() / 2), latencies.getLast());
+            cluster.restart(victim);
+            cluster.awaitFaultTolerant();
+            // Leadership goes back to where it is spread evenly.
+            TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+        }
+    }
+
+    private static List<Long> register(int port, int round, long since)
+            throws InterruptedException {
+        List<Long> latencies = Collections.synchronizedList(new ArrayList<>());
+        List<Thread> clients = new ArrayList<>();
+        try (EurekaBenchClient client = new EurekaBenchClient(port)) {
+            for (int i = 0; i < SERVICES; i++) {
+                String service = "NEXT-" + i;
+                clients.add(
+                        Thread.ofVirtual()
+                                .start(
+                                        () -> {
+                                            registerWithRetry(client, service, "r" + round);
+                                            latencies.add((System.nanoTime() - since) / 1_000_000);
+                                        }));
+            }
+            for (Thread thread : clients) {
+                thread.join();
+            }
+        }
+        return latencies.stream().sorted().toList();
+    }
+
+    private static void registerWithRetry(EurekaBenchClient client, String service, String id) {
+        while (true) {
+            try {
+                client.register(service, id, 3_600);
+                return;
+            } catch (IOException notYet) {
+                try {
+                    TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    return;
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+        }
+    }
+}

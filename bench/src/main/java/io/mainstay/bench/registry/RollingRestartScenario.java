@@ -1,0 +1,67 @@
+package io.mainstay.bench.registry;
+
+import io.mainstay.bench.changes.RollingRestartDriver;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// A service is replaced instance by instance: what its subscribers are sent, beside what a full list for each change would take.
+final class RollingRestartScenario implements RegistryScenario {
+
+    private static final int INSTANCES = 1_000;
+    private static final int SUBSCRIBERS = 1_000;
+    private static final int GOAL_FACTOR = 10;
+
+    private final int seconds;
+
+    /// @param seconds that the restart of all takes
+    RollingRestartScenario(int seconds) {
+        this.seconds = seconds;
+    }
+
+    @Override
+    public String name() {
+        return "rolling";
+    }
+
+    @Override
+    public void run(List<RegistryTarget> targets, int rounds) throws Exception {
+        System.out.printf(
+                "%nRolling restart of %,d instances in %d s before %,d subscribers: each drains, cancels and registers again%n",
+                INSTANCES, seconds, SUBSCRIBERS);
+        for (RegistryTarget target : targets) {
+            if (target.streamPort() != 0) {
+                try (RollingRestartDriver restart =
+                        new RollingRestartDriver(
+                                target.streamPort(), "ROLLING", INSTANCES, SUBSCRIBERS)) {
+                    double cpu = target.cpuSeconds();
+                    RollingRestartDriver.SubscriberStats stats = restart.run(TimeUnit.SECONDS.toNanos(seconds));
+                    print(target, stats, target.cpuSeconds() - cpu);
+                }
+            }
+        }
+    }
+
+    private static void print(RegistryTarget target, RollingRestartDriver.SubscriberStats stats, double cpu) {
+        double bytesPerSubscriber = (double) stats.bytes() / SUBSCRIBERS;
+        double fullListPerChange = (double) stats.changes() * stats.fullBytes();
+        double fullListPerPush = (double) stats.updates() / SUBSCRIBERS * stats.fullBytes();
+        System.out.printf(
+                "%s: %,d changes; of each subscriber: %.0f pushes, %.0f instances in them, %,.0f bytes%n",
+                target.name(),
+                stats.changes(),
+                (double) stats.updates() / SUBSCRIBERS,
+                (double) stats.entries() / SUBSCRIBERS,
+                bytesPerSubscriber);
+        System.out.printf(
+                "all together %,.1f MB; the last subscriber had the last change %.1f ms after its acknowledgement; server CPU %.1f s%n",
+                stats.bytes() / 1e6, stats.lastChangeLagNanos() / 1e6, cpu);
+        System.out.printf(
+                "a full list is %,d bytes: one for each change would be %,.0f bytes (%.0f times), one for each of these pushes %,.0f (%.0f times)%n",
+                stats.fullBytes(), fullListPerChange, fullListPerChange / bytesPerSubscriber, fullListPerPush, fullListPerPush / bytesPerSubscriber);
+        GoalReporter.print(
+                "a tenth of the bytes of full lists, gathered as these pushes are",
+                fullListPerPush / bytesPerSubscriber >= GOAL_FACTOR,
+                "1/%.0f".formatted(fullListPerPush / bytesPerSubscriber));
+    }
+}

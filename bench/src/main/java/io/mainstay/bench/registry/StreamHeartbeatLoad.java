@@ -1,0 +1,131 @@
+package io.mainstay.bench.registry;
+
+import io.mainstay.bench.stream.CountingConnection;
+import io.mainstay.bench.stream.BenchRegisterFrames;
+import io.mainstay.bench.stream.RegistryStreamConnection;
+import io.mainstay.bench.stream.ConnectionPoller;
+import io.mainstay.registry.v1.Hello;
+import io.mainstay.registry.v1.Result;
+import io.mainstay.registry.v1.ServerFrame;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/// Many connections that beat, on the calling thread: streams of a node, or plain ones of a floor.
+final class StreamHeartbeatLoad implements AutoCloseable {
+
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private final ConnectionPoller loop = new ConnectionPoller();
+    private final List<CountingConnection> connections = new ArrayList<>();
+    private int welcomes;
+    private int registered;
+    private int expiredLeases;
+
+    StreamHeartbeatLoad() throws IOException {}
+
+    /// Opens `count` connections that speak nothing.
+    void openPlain(int port, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            connections.add(loop.add(new CountingConnection(port)));
+        }
+    }
+
+    /// Opens `count` streams and waits for their welcomes.
+    void openStreams(int port, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            Hello.Builder hello =
+                    Hello.newBuilder().setClientId(UUID.randomUUID().toString()).setGraceMs(0);
+            connections.add(loop.add(new RegistryStreamConnection(port, hello, this::onFrame)));
+            if (i % 100 == 0) {
+                loop.poll(1);
+            }
+        }
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        while (welcomes < count) {
+            pollOrTimeOut(deadline, welcomes + " of " + count + " streams were welcomed");
+        }
+    }
+
+    /// Registers one instance for each stream, spread over `services`, and waits until all are there.
+    void register(String service, int services) throws IOException {
+        for (int i = 0; i < connections.size(); i++) {
+            ((RegistryStreamConnection) connections.get(i)).send(BenchRegisterFrames.of(service + i % services, "i" + i, i));
+            if (i % 100 == 0) {
+                loop.poll(1);
+            }
+        }
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        while (registered < connections.size()) {
+            pollOrTimeOut(deadline, registered + " of " + connections.size() + " registrations were done");
+        }
+    }
+
+    private void pollOrTimeOut(long deadline, String progress) throws IOException {
+        loop.poll(100);
+        if (System.nanoTime() > deadline) {
+            throw new IOException(progress + " in 60 s");
+        }
+    }
+
+    private void onFrame(RegistryStreamConnection connection, ServerFrame frame) throws IOException {
+        switch (frame.getFrameCase()) {
+            case WELCOME -> welcomes++;
+            case RESULT -> {
+                if (frame.getResult().getCode() != Result.Code.DONE) {
+                    throw new IOException(frame.getResult().getMessage());
+                }
+                registered++;
+            }
+            case LOST -> expiredLeases += frame.getLost().getInstancesCount();
+            case UPDATE, FRAME_NOT_SET -> {}
+        }
+    }
+
+    /// One beat a second on each connection, evenly spread, for `seconds`. Returns the beats that were sent.
+    long runPaced(int seconds) throws IOException {
+        byte[] heartbeat = RegistryStreamConnection.heartbeatBytes();
+        long start = System.nanoTime();
+        long heartbeats = (long) seconds * connections.size();
+        double nanosPerHeartbeat = 1e9 / connections.size();
+        for (long sent = 0; sent < heartbeats; ) {
+            long due = (long) ((System.nanoTime() - start) / nanosPerHeartbeat);
+            for (; sent < Math.min(due, heartbeats); sent++) {
+                connections.get((int) (sent % connections.size())).write(heartbeat);
+            }
+            loop.poll(1);
+        }
+        return heartbeats;
+    }
+
+    /// Connections that the server closed.
+    long closedConnections() {
+        return connections.stream().filter(CountingConnection::isClosedByServer).count();
+    }
+
+    /// Instances whose lease ended although they beat.
+    int expiredLeases() {
+        return expiredLeases;
+    }
+
+    long bytesIn() {
+        return connections.stream().mapToLong(CountingConnection::bytesIn).sum();
+    }
+
+    long pings() {
+        return connections.stream()
+                .mapToLong(connection -> connection instanceof RegistryStreamConnection stream ? stream.pings() : 0)
+                .sum();
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (CountingConnection connection : connections) {
+            connection.close();
+        }
+        loop.close();
+    }
+}

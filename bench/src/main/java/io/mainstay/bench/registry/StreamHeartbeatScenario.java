@@ -1,0 +1,221 @@
+package io.mainstay.bench.registry;
+
+import io.mainstay.bench.stream.RegistryStreamConnection;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+
+/// One stream for each process, one beat a second on each: what a connection takes of memory, what a beat takes of a processor.
+///
+/// A beat of the streaming protocol is not answered, so the floor that it is measured by only reads. The floor that answers is what a
+/// protocol with an answer could not do without. Eureka's clients beat over as many connections of their own.
+final class StreamHeartbeatScenario implements RegistryScenario {
+
+    private static final int SECONDS = 15;
+
+    /// A JVM compiles as long as this at ten thousand beats a second, and that is not what a beat costs.
+    private static final int WARM_UP_SECONDS = 30;
+
+    private static final int SERVICES = 100;
+    private static final String SERVICE = "STREAMS-";
+
+    private final String java;
+    private final String benchClasspath;
+    private final Path workDirectory;
+    private final int connections;
+
+    /// @param connections as many as the process may open files, less a few
+    StreamHeartbeatScenario(String java, String benchClasspath, Path workDirectory, int connections) {
+        this.java = java;
+        this.benchClasspath = benchClasspath;
+        this.workDirectory = workDirectory;
+        this.connections = connections;
+    }
+
+    @Override
+    public String name() {
+        return "streams";
+    }
+
+    @Override
+    public void run(List<RegistryTarget> targets, int rounds) throws Exception {
+        System.out.printf(
+                "%n%,d connections, one beat a second each; of servers with one instance each, in %d services%n",
+                connections, SERVICES);
+        int heartbeatBytes = RegistryStreamConnection.heartbeatBytes().length;
+        try (RegistryTarget oneWayFloor = startFloor("floor, one way", 0);
+                RegistryTarget respondingFloor = startFloor("floor, answered", heartbeatBytes)) {
+            List<TargetResult> results = new ArrayList<>();
+            results.add(new TargetResult(oneWayFloor));
+            results.add(new TargetResult(respondingFloor));
+            for (RegistryTarget target : RegistryScenario.registries(targets)) {
+                // A beat costs the default Eureka server what it costs the tuned one.
+                if (target.streamPort() != 0 || target.name().equals(RegistryTarget.TUNED_NAME)) {
+                    results.add(new TargetResult(target));
+                }
+            }
+            for (int round = 0; round < rounds; round++) {
+                for (TargetResult targetResult : results) {
+                    if (!targetResult.overloaded) {
+                        measure(targetResult, round == 0);
+                    }
+                    // The server notices the ends of connections before the next one is measured.
+                    TimeUnit.SECONDS.sleep(3);
+                }
+            }
+            print(results);
+        }
+    }
+
+    private RegistryTarget startFloor(String name, int responseBytes) throws IOException {
+        Path log = workDirectory.resolve(name.replaceAll("[^a-z]+", "-") + ".log");
+        return RegistryTarget.startFloor(name, java, benchClasspath, responseBytes, log);
+    }
+
+    /// Notes CPU-seconds of a million beats; in the first round what a connection takes of memory, too.
+    private void measure(TargetResult targetResult, boolean firstRound) throws Exception {
+        RegistryTarget target = targetResult.target;
+        MemoryGrowth memory = new MemoryGrowth(target, firstRound);
+        if (target.isRegistry() && target.streamPort() == 0) {
+            measureEureka(targetResult, memory);
+            return;
+        }
+        try (StreamHeartbeatLoad load = new StreamHeartbeatLoad()) {
+            if (target.isRegistry()) {
+                load.openStreams(target.streamPort(), connections);
+                targetResult.memoryConnected = memory.perConnection(targetResult.memoryConnected);
+                load.register(SERVICE, SERVICES);
+            } else {
+                load.openPlain(target.port(), connections);
+            }
+            load.runPaced(firstRound ? WARM_UP_SECONDS : 3);
+            double before = target.cpuSeconds();
+            long heartbeats = load.runPaced(SECONDS);
+            double cpu = (target.cpuSeconds() - before) * 1e6 / heartbeats;
+            targetResult.memoryRegistered = memory.perConnection(targetResult.memoryRegistered);
+            if (load.closedConnections() > 0 || load.expiredLeases() > 0) {
+                throw new InvalidRunException(
+                        "%s ended %d connections and %d leases that were beating"
+                                .formatted(target.name(), load.closedConnections(), load.expiredLeases()));
+            }
+            if (target.isRegistry() && firstRound) {
+                System.out.printf(
+                        "a stream got %d bytes in all, %.1f pings among them%n",
+                        load.bytesIn() / connections, (double) load.pings() / connections);
+            }
+            targetResult.cpu.add(cpu);
+        }
+    }
+
+    private void measureEureka(TargetResult targetResult, MemoryGrowth memory) throws Exception {
+        RegistryTarget target = targetResult.target;
+        IntFunction<String> app = number -> SERVICE + number % SERVICES;
+        try (EurekaBenchClient client = new EurekaBenchClient(target.port())) {
+            client.registerAll(app, 0, connections, 3600);
+        }
+        try (EurekaHeartbeatLoad load = new EurekaHeartbeatLoad(target.port(), connections, app, connections)) {
+            ClosedLoopHeartbeatScenario.requireNoFailures(target, load.runPaced(memory.enabled ? WARM_UP_SECONDS : 3));
+            double before = target.cpuSeconds();
+            EurekaHeartbeatLoad.Result result = load.runPaced(SECONDS);
+            ClosedLoopHeartbeatScenario.requireNoFailures(target, result);
+            targetResult.skipped += result.skipped();
+            double cpu = (target.cpuSeconds() - before) * 1e6 / result.responses();
+            targetResult.memoryRegistered = memory.perConnection(targetResult.memoryRegistered);
+            targetResult.cpu.add(cpu);
+        } catch (IOException e) {
+            // It closed connections or left a beat without an answer for 10 s.
+            targetResult.overloaded = true;
+        }
+    }
+
+    private void print(List<TargetResult> results) {
+        double floor = results.getFirst().median();
+        System.out.printf(
+                "%-24s %14s %9s %7s %9s %19s %19s%n",
+                "",
+                "CPU-s/million",
+                "of floor",
+                "cores",
+                "skipped",
+                "connection, bytes",
+                "and instance");
+        System.out.printf("%-67s %19s %19s%n", "", "heap + beside", "heap + beside");
+        for (TargetResult targetResult : results) {
+            double median = targetResult.median();
+            if (targetResult.overloaded) {
+                System.out.printf("%-24s could not keep up in a round%n", targetResult.target.name());
+            }
+            System.out.printf(
+                    "%-24s %14.1f %9.2f %7.2f %,9d %19s %19s%n",
+                    targetResult.target.name(),
+                    median,
+                    median / floor,
+                    median * connections / 1e6,
+                    targetResult.skipped,
+                    targetResult.memoryConnected,
+                    targetResult.memoryRegistered);
+        }
+        double node = results.get(2).median();
+        GoalReporter.print(
+                "a beat at 1/s on each connection costs at most twice the floor",
+                node <= 2 * floor,
+                "%.2f of the floor that is as silent, %.2f of the one that answers"
+                        .formatted(node / floor, node / results.get(1).median()));
+        if (results.size() > 3) {
+            double eureka = results.get(3).median();
+            GoalReporter.print(
+                    "and at most a fifth of Eureka's",
+                    5 * node <= eureka,
+                    "1/%.0f".formatted(eureka / node));
+        }
+    }
+
+    /// What a server took.
+    private static final class TargetResult {
+        private final RegistryTarget target;
+        private final List<Double> cpu = new ArrayList<>();
+        private String memoryConnected = "";
+        private String memoryRegistered = "";
+        private long skipped;
+        private boolean overloaded;
+
+        TargetResult(RegistryTarget target) {
+            this.target = target;
+        }
+
+        /// Not a number if there is none.
+        double median() {
+            return cpu.isEmpty()
+                    ? Double.NaN
+                    : ClosedLoopHeartbeatScenario.median(cpu.stream().mapToDouble(one -> one).toArray());
+        }
+    }
+
+    /// What a process has grown by since this was made, for each connection.
+    private final class MemoryGrowth {
+        private final RegistryTarget target;
+        private final boolean enabled;
+        private final long heap;
+        private final long resident;
+
+        MemoryGrowth(RegistryTarget target, boolean enabled) throws Exception {
+            this.target = target;
+            this.enabled = enabled;
+            heap = enabled ? ProcessUsage.heapBytesAfterGc(java, target.pid()) : 0;
+            resident = enabled ? ProcessUsage.residentKiB(target.pid()) : 0;
+        }
+
+        String perConnection(String fallback) throws Exception {
+            if (!enabled) {
+                return fallback;
+            }
+            long heapGrowth = ProcessUsage.heapBytesAfterGc(java, target.pid()) - heap;
+            long offHeapGrowth = (ProcessUsage.residentKiB(target.pid()) - resident) * 1024;
+            return "%,d + %,d".formatted(heapGrowth / connections, offHeapGrowth / connections);
+        }
+    }
+}

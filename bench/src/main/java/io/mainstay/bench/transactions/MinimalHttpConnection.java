@@ -1,0 +1,61 @@
+package io.mainstay.bench.transactions;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+
+/// One connection with messages of HTTP/1.1 that say their length, at either end. It costs little, so that the cores are the node's.
+final class MinimalHttpConnection implements AutoCloseable {
+
+    private static final String CONTENT_LENGTH = "content-length:";
+
+    private final Socket socket;
+    private final InputStream in;
+
+    /// @param first its first line; empty: the connection has ended
+    record Message(String startLine, String body) {}
+
+    MinimalHttpConnection(Socket socket) throws IOException {
+        this.socket = socket;
+        this.in = new BufferedInputStream(socket.getInputStream());
+        socket.setTcpNoDelay(true);
+    }
+
+    /// @param head lines without the last line's end
+    /// @param json in ASCII
+    void send(String head, String json) throws IOException {
+        String message =
+                head
+                        + "\r\nContent-Type: application/json\r\nContent-Length: "
+                        + json.length()
+                        + "\r\n\r\n"
+                        + json;
+        socket.getOutputStream().write(message.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    Message receive() throws IOException {
+        String startLine = readLine();
+        int length = 0;
+        for (String header = readLine(); !header.isEmpty(); header = readLine()) {
+            if (header.regionMatches(true, 0, CONTENT_LENGTH, 0, CONTENT_LENGTH.length())) {
+                length = Integer.parseInt(header.substring(CONTENT_LENGTH.length()).strip());
+            }
+        }
+        return new Message(startLine, new String(in.readNBytes(length), StandardCharsets.UTF_8));
+    }
+
+    private String readLine() throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
+            line.append((char) next);
+        }
+        return line.toString().strip();
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}
